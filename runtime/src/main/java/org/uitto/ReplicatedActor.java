@@ -12,7 +12,7 @@ import org.uitto.internal.hosting.ReplicaDefinition;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 
 /**
  * The definition of a replicated actor, passed to {@link Raft#start}: its name and a factory for its behavior.
@@ -54,7 +54,7 @@ public final class ReplicatedActor<Command> {
             String name, Supplier<? extends ReplicatedBehavior<Command, ?, ?>> factory) {
         return new ReplicatedActor<>(
                 new GroupId(name),
-                () -> NestedBehaviorAdapter.requireStandalone(factory.get()),
+                () -> StoredFormAdapter.requireStandalone(factory.get()),
                 Set.of(),
                 Optional.empty(),
                 OptionalInt.empty(),

@@ -28,14 +28,21 @@ import java.util.stream.Stream;
 import org.uitto.internal.hosting.ActorSystemEnvironment;
 import org.uitto.log.Lineage;
 import org.uitto.log.store.NotedNumber;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
+import org.uitto.replicated.internal.behavior.FinalStates;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.replicated.internal.behavior.StateReplacement;
+import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
-import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.effect.Decider;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
@@ -249,7 +256,12 @@ class ArchitectureTest {
                     .and(not(resideInAPackage("org.uitto.replicated.internal.machine")))
                     .and(not(resideInAPackage("org.uitto.replicated.internal.idempotency")))
                     .and(not(belongToAnyOf(
-                            NestedBehaviorAdapter.class,
+                            HandlerRunner.class,
+                            AppliedEvent.class,
+                            Life.class,
+                            FinalStates.class,
+                            StateReplacement.class,
+                            StoredFormAdapter.class,
                             KeyedCommand.class,
                             MessageTable.class,
                             MessageErasure.class,
@@ -257,13 +269,14 @@ class ArchitectureTest {
                             EventPageSource.class,
                             EventReader.class,
                             Timer.class,
-                            PostCommitSideEffect.class,
+                            Decision.class,
+                            Decider.class,
+                            Step.class,
                             BehaviorSerializabilityCheck.class,
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,
                             CommandRouter.class,
                             HeapMonitor.class,
-                            ValueCodec.CodecException.class,
                             SlicesMovedException.class,
                             CommandTracer.class))));
 

@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.behavior.StateReplacement;
 
 /**
  * An imported snapshot, which replaces the state of an entity. It is sent and logged in place of an old event, but reaches neither the
@@ -10,4 +11,4 @@ import org.uitto.kryo.KryoSerializable;
  * @param state the state after the events that the snapshot covers
  */
 @InternalApi
-public record ImportedState(Object state) implements KryoSerializable {}
+public record ImportedState(Object state) implements KryoSerializable, StateReplacement {}

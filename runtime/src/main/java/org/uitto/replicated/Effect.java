@@ -10,6 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.Send;
+import org.uitto.replicated.internal.effect.Step;
 
 /**
  * The result of a command handler: events to replicate, and side effects that run once these events and everything the
@@ -109,12 +110,12 @@ public class Effect<Event, State> {
 
     /** Handles the entity's {@linkplain EffectFactory#stash() stashed} commands after the commit, before any other. */
     public Effect<Event, State> thenUnstashAll() {
-        return then(new PostCommitSideEffect.UnstashAll<>());
+        return then(new PostCommitSideEffect.Constant<>(Step.Control.UNSTASH_ALL));
     }
 
     /** Stops the entity, or the replica of a single actor, after the commit; see {@link EffectFactory#stop()}. */
     public Effect<Event, State> thenStop() {
-        return then(new PostCommitSideEffect.Stop<>());
+        return then(new PostCommitSideEffect.Constant<>(Step.Control.STOP));
     }
 
     private Effect<Event, State> then(PostCommitSideEffect<State> step) {

@@ -4,6 +4,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Step;
 
 /** Creates effects. A command handler obtains it from {@link ReplicatedBehavior#Effect()}. */
 public class EffectFactory<Event, State> {
@@ -34,7 +35,9 @@ public class EffectFactory<Event, State> {
     /** Persists nothing, because the command is not supported in this state. Unless a reply is added, an ask fails with {@link ReplicationException.Rejected}, and a tell becomes a dead letter. */
     public Effect<Event, State> unhandled() {
         return new Effect<>(
-                List.of(), List.of(new PostCommitSideEffect.Unhandled<>("It is unhandled in the current state")));
+                List.of(),
+                List.of(new PostCommitSideEffect.Constant<>(
+                        new Step.Unhandled("It is unhandled in the current state"))));
     }
 
     /**
@@ -55,7 +58,7 @@ public class EffectFactory<Event, State> {
      * again. If it is full, the command is rejected. Only entities have a stash.
      */
     public Effect<Event, State> stash() {
-        return new Effect<>(List.of(), List.of(new PostCommitSideEffect.Stash<>()));
+        return new Effect<>(List.of(), List.of(new PostCommitSideEffect.Constant<>(Step.Control.STASH)));
     }
 
     /** Persists nothing, and then handles the stashed commands. Those that are stashed again wait for the next call. */

@@ -45,7 +45,7 @@ public abstract class ImplementationLoader {
     protected abstract <In, Command, Reply> Flow<In, Reply, NotUsed> commandFlow(
             ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command);
 
-    /** Wraps {@code behavior} so that its handlers get private copies of a mutable state, as on a node. */
+    /** Wraps {@code behavior} in a {@link Decider} that runs its handlers as a node does. */
     protected abstract <Command, Event, State> ReplicatedBehavior<Command, Event, State> guard(
             ReplicatedBehavior<Command, Event, State> behavior, @Nullable ActorSystem<?> system);
 

@@ -8,7 +8,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Decider;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 
 /**
  * A synchronous test kit that runs a behavior's handlers one command at a time, without a Raft group. It also defines
@@ -20,15 +22,16 @@ import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 public final class Rehearsal<Command, Event, State> {
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final State emptyState;
-    private final CommandHandler<Command, Event, State> commandHandler;
+    private final Decider<Command, Event, State> decider;
     private final EventHandler<State, Event> eventHandler;
     private final @Nullable BiFunction<String, Object, Object> roundTrip;
 
+    @SuppressWarnings("unchecked") // The guarded behavior decides with its own type arguments.
     private Rehearsal(ReplicatedBehavior<Command, Event, State> own, @Nullable ActorSystem<?> system) {
         this.roundTrip = system == null ? null : ImplementationLoader.get().roundTrip(own, system);
         this.behavior = ImplementationLoader.get().guard(own, system);
         this.emptyState = behavior.emptyState();
-        this.commandHandler = behavior.commandHandler();
+        this.decider = (Decider<Command, Event, State>) behavior;
         this.eventHandler = behavior.eventHandler();
     }
 
@@ -97,20 +100,14 @@ public final class Rehearsal<Command, Event, State> {
      * the command.
      */
     public Outcome<Event, State> handle(State state, Command command) {
-        Effect<Event, State> effect = commandHandler.apply(state, checked("command", command));
+        Decision<Event, State> decision = decide(state, command);
         List<Event> events =
-                effect.events().stream().map(event -> checked("event", event)).toList();
-        State after = state;
-        for (Event event : events) {
-            after = apply(after, event);
-        }
+                decision.events().stream().map(event -> checked("event", event)).toList();
+        State after = events.isEmpty() ? state : checked("state", decision.state());
         List<Reply> replies = new ArrayList<>();
-        for (PostCommitSideEffect<State> step : effect.steps()) {
-            if (step instanceof PostCommitSideEffect.Reply<State> reply) {
-                replies.add(new Reply(
-                        reply.replyTo(), checked("reply", reply.message().apply(after))));
-            } else if (step instanceof PostCommitSideEffect.Send<State> send) {
-                checked("message", send.message());
+        for (Step step : decision.steps()) {
+            if (step instanceof Step.Reply reply) {
+                replies.add(new Reply(reply.replyTo(), checked("reply", reply.message())));
             }
         }
         return new Outcome<>(events, after, replies);
@@ -118,15 +115,16 @@ public final class Rehearsal<Command, Event, State> {
 
     /** Handles {@code command} in {@code state}, and returns the durable messages that it sends, in order. */
     public List<SentMessage> sentBy(State state, Command command) {
-        List<SentMessage> sent = new ArrayList<>();
-        for (PostCommitSideEffect<State> step :
-                commandHandler.apply(state, checked("command", command)).steps()) {
-            if (step instanceof PostCommitSideEffect.Send<State> send) {
-                checked("message", send.message());
-                sent.add(new SentMessage(send.group(), send.entityId(), send.message()));
-            }
-        }
-        return List.copyOf(sent);
+        return decide(state, command).messages().stream()
+                .map(send -> new SentMessage(send.group(), send.entityId(), send.message()))
+                .toList();
+    }
+
+    private Decision<Event, State> decide(State state, Command command) {
+        Decision<Event, State> decision =
+                decider.decide(state, checked("command", command), event -> checked("event", event));
+        decision.messages().forEach(send -> checked("message", send.message()));
+        return decision;
     }
 
     /** Returns the deserialized copy of a value, or throws if a leader would reject it. */

@@ -133,7 +133,7 @@ class EntityFailuresTest {
                                 "Notebook entity \"victim\" cannot apply event org.uitto.entity.Notebook$Written: "),
                 error);
         assertThrows(IllegalStateException.class, () -> host.write(VICTIM, "refused"));
-        assertEquals(1, host.machine.inspector().failures(host.state).count());
+        assertEquals(1, host.machine.failures(host.state).count());
         assertEquals(
                 "poison later",
                 host.restartedWith(fault).restartedWith(Fault.NONE).show(VICTIM));
@@ -177,7 +177,7 @@ class EntityFailuresTest {
         assertEquals("one", host.show(VICTIM));
         host.write(VICTIM, "two");
         assertEquals("one two", host.show(VICTIM));
-        assertEquals(FailedEntities.NONE, host.machine.inspector().failures(host.state));
+        assertEquals(FailedEntities.NONE, host.machine.failures(host.state));
     }
 
     @Test
@@ -190,7 +190,7 @@ class EntityFailuresTest {
 
         assertEquals(
                 List.of(new FailedEntities.Failure(VICTIM, "", "java.lang.AssertionError")),
-                host.machine.inspector().failures(host.state).named());
+                host.machine.failures(host.state).named());
         assertTrue(host.machine.checksum(host.state).isPresent());
     }
 
@@ -203,7 +203,7 @@ class EntityFailuresTest {
         assertThrows(Throwable.class, () -> host.write(VICTIM, POISON));
 
         assertEquals("one", host.show(VICTIM));
-        assertEquals(FailedEntities.NONE, host.machine.inspector().failures(host.state));
+        assertEquals(FailedEntities.NONE, host.machine.failures(host.state));
     }
 
     @Test
@@ -215,10 +215,10 @@ class EntityFailuresTest {
 
         host.apply(List.of(new Deleted("id-0")));
 
-        assertEquals(29, host.machine.inspector().failures(host.state).count());
+        assertEquals(29, host.machine.failures(host.state).count());
         assertEquals(
                 FailedEntities.MAX_NAMED,
-                host.machine.inspector().failures(host.state).named().size());
+                host.machine.failures(host.state).named().size());
         assertEquals("", host.show("id-0"));
     }
 

@@ -18,7 +18,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.EntityTimerDeadline;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.replicated.Rehearsal;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
 
 /** Tests when the timers of one entity fire, without Raft, when the next leader may run another version of the code. */
 class EntityTimerDeadlineTest {
@@ -90,10 +90,7 @@ class EntityTimerDeadlineTest {
     }
 
     private static long retryDelayMillis(long lateMillis, long leadsMillis) {
-        var timers = new NestedBehaviorAdapter<>(new Bookings(Version.FIRST))
-                .timers()
-                .map(NestedBehaviorTimers::new)
-                .orElseThrow();
+        var timers = new NestedBehaviorTimers<>(HandlerRunner.ofEntity(new Bookings(Version.FIRST))::timers);
         var held = new Bookings.Held(List.of("A"), List.of(NOON));
         long now = NOON + lateMillis;
         return timers.due(held, timers.after(held, EntityRecord.NO_TIMERS, held, 1), 0, now, now - leadsMillis)

@@ -20,11 +20,11 @@ import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
@@ -179,9 +179,9 @@ class LossySerializerTest {
         S onLeader = leader.emptyState();
         S onFollower = follower.emptyState();
         for (int i = 0; i < 100; i++) {
-            for (E event : Inside.events(leader.handle(onLeader, command))) {
-                onLeader = leader.speculate(onLeader, event);
-                leader.inspector().requireRoundTrip(List.of(event), onLeader);
+            Decision<E, S> decision = leader.handle(onLeader, command);
+            onLeader = decision.state();
+            for (E event : decision.events()) {
                 onFollower =
                         follower.apply(onFollower, List.of((E) codec.read(new Input(codec.write(List.of(event))))));
             }

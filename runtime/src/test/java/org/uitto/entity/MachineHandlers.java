@@ -1,26 +1,32 @@
 package org.uitto.entity;
 
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Inside;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.effect.Decider;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 
 /** The handlers of a state machine of entities, for a {@link Rehearsal}. */
 final class MachineHandlers<Command> extends ReplicatedBehavior<EntityCommand<Command>, EntityEvent, EntityTable>
-        implements StateMachineDefinition<EntityCommand<Command>, EntityEvent, EntityTable> {
+        implements StateMachineDefinition<EntityCommand<Command>, EntityEvent, EntityTable>,
+                Decider<EntityCommand<Command>, EntityEvent, EntityTable> {
     final StateMachine<EntityCommand<Command>, EntityEvent, EntityTable> machine;
+    private final ReplicatedBehavior<EntityCommand<Command>, EntityEvent, EntityTable> host;
 
     MachineHandlers(Entity<Command, ?> entity, ActorSystem<?> system, LongSupplier clock) {
-        machine = StateMachineDefinition.of(entity.host(system, EntityHostParameters.singleGroup()))
-                .create(StateMachineContext.standalone(system, clock));
+        host = entity.host(system, EntityHostParameters.singleGroup());
+        machine = StateMachineDefinition.of(host).create(StateMachineContext.standalone(system, clock));
     }
 
     @Override
@@ -45,16 +51,22 @@ final class MachineHandlers<Command> extends ReplicatedBehavior<EntityCommand<Co
 
     @Override
     protected CommandHandler<EntityCommand<Command>, EntityEvent, EntityTable> commandHandler() {
-        return machine::handle;
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Decision<EntityEvent, EntityTable> decide(
+            EntityTable state, EntityCommand<Command> command, UnaryOperator<Object> readBack) {
+        return machine.handle(state, command);
     }
 
     @Override
     protected EventHandler<EntityTable, EntityEvent> eventHandler() {
-        return machine::speculate;
+        return Inside.eventHandler(host);
     }
 
     @Override
     protected Timers<EntityCommand<Command>> timers(EntityTable state) {
-        return machine.lifecycle().timers(state);
+        return machine.timers(state);
     }
 }

@@ -20,9 +20,7 @@ import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -130,11 +128,7 @@ final class NotebookCluster extends SimulatedCluster {
     }
 
     private <C, E, S> ReplicatedBehavior<C, E, S> diverging(ReplicatedBehavior<C, E, S> behavior) {
-        return new InterceptedBehavior<>(behavior, new InterceptedBehavior.Interceptor<C, E, S>() {
-            @Override
-            public Effect<E, S> command(S state, C command, CommandHandler<C, E, S> handler) {
-                return handler.apply(state, command);
-            }
+        return new InterceptedBehavior<>(behavior, new InterceptedBehavior.EventInterceptor<C, E, S>() {
 
             @Override
             @SuppressWarnings("unchecked")

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.access.internal.SecurityConfigCheck;
 import org.uitto.embedded.EmbeddedStores;
 import org.uitto.node.Members;
-import org.uitto.replicated.internal.idempotency.IdempotentStateMachine;
+import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.messaging.MessageSettings;
 import org.uitto.settings.Finding;
 import org.uitto.settings.SettingsReview;
@@ -51,7 +51,7 @@ public final class StartupCheck {
         checkRemoting(config, settings);
         checkDispatchers(system);
         MessageSettings.of(config);
-        UittoSettings.duration(config, IdempotentStateMachine.EXPIRY_SETTING);
+        UittoSettings.duration(config, GroupKeys.EXPIRY_SETTING);
         UittoSettings.duration(config, "uitto.metrics.interval");
         Config defaults = ConfigFactory.defaultReference(system.dynamicAccess().classLoader());
         List<Finding> findings = new ArrayList<>(SettingsReview.of(config, defaults));

@@ -17,8 +17,8 @@ import org.uitto.kryo.KryoRegistrar;
 import org.uitto.replicated.ImplementationLoader;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
-import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.RehearsedBehavior;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
@@ -39,7 +39,7 @@ public final class DefaultImplementationLoader extends ImplementationLoader {
         // Entities are guarded one by one.
         return StateMachineDefinition.of(behavior).hostsEntities()
                 ? behavior
-                : DefensiveCopyBehavior.withoutSteps(behavior, MutableStateCopier.exact(system));
+                : new RehearsedBehavior<>(behavior, MutableStateCopier.exact(system));
     }
 
     @Override

@@ -2,30 +2,28 @@ package org.uitto.testkit.persistence;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.Deletable;
 import org.uitto.entity.internal.actor.Stash;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SentMessage;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.behavior.Life;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Step;
 
-/** One activation of a behavior, run by the adapter that runs entities. Events commit at once. Not thread-safe. */
+/** One activation of a behavior, run by the {@link HandlerRunner} that nodes use. Events commit at once. Not thread-safe. */
 final class InMemoryEntity<Command, Event, State> {
-    private final NestedBehaviorAdapter<Command, Event, State> behavior;
-    private final @Nullable Deletable<State> deletable;
+    private final HandlerRunner<Command, Event, State> behavior;
     private final SerializationVerifier verifier;
     private final InMemoryJournal journal;
     private final Stash<Command> stash = new Stash<>();
-    private State state;
-    private long sequenceNr;
+    private Life<State> life;
 
     /**
      * The result of a command.
@@ -37,23 +35,22 @@ final class InMemoryEntity<Command, Event, State> {
             List<Event> events, State state, List<SentMessage> sent, boolean isUnhandled, boolean isStopped) {}
 
     /** Recovers the state from {@code journal}, and delivers the signals of an activation. */
-    @SuppressWarnings("unchecked")
     InMemoryEntity(
             ReplicatedBehavior<Command, Event, State> own, SerializationVerifier verifier, InMemoryJournal journal) {
-        this.behavior = new NestedBehaviorAdapter<>(own, verifier.copier());
-        this.deletable = own instanceof Deletable ? (Deletable<State>) own : null;
+        this.behavior = HandlerRunner.ofEntity(own, verifier.copier());
+
         this.verifier = verifier;
         this.journal = journal;
-        behavior.endAt(this::isDeleted);
+
         Object snapshot = journal.snapshot();
-        state = snapshot == null ? behavior.emptyState() : behavior.fromSnapshot(snapshot);
+        life = snapshot == null ? behavior.newLife() : new Life<>(behavior.fromSnapshot(snapshot), 0);
         for (NumberedEvent event : journal.events()) {
-            advance(behavior.apply(state, event), event.sequenceNr());
+            life = behavior.lifeAfter(behavior.apply(life, event));
         }
-        verify(state);
-        behavior.setSequenceNr(sequenceNr);
-        behavior.signal(state, new ReplicaSignal.RecoveryCompleted());
-        behavior.signal(state, new ReplicaSignal.LeadershipGained(1));
+        verify(life.state());
+        behavior.setSequenceNr(life.sequenceNr());
+        behavior.signal(life.state(), new ReplicaSignal.RecoveryCompleted());
+        behavior.signal(life.state(), new ReplicaSignal.LeadershipGained(1));
     }
 
     /** Returns a journal that holds {@code state}, unless it is null, and then {@code events}. */
@@ -67,12 +64,12 @@ final class InMemoryEntity<Command, Event, State> {
     }
 
     State state() {
-        return state;
+        return life.state();
     }
 
     /** Returns whether the behavior has a handler for {@code signal}. */
     boolean signal(Signal signal) {
-        return behavior.signal(state, signal);
+        return behavior.signal(life.state(), signal);
     }
 
     /** Delivers {@code PostStop}, and drops the stash. */
@@ -102,44 +99,49 @@ final class InMemoryEntity<Command, Event, State> {
 
     /** Handles a command and runs its side effects. Nothing is persisted if a handler throws or a value cannot be serialized. */
     private Outcome<Event, State> handleOne(Command command) {
-        Invocation invocation = new Invocation();
-        Effect<NumberedEvent, Object> effect = behavior.handle(state, command, invocation, Optional.empty());
-        List<Runnable> sideEffects = new ArrayList<>();
-        List<SentMessage> sent = new ArrayList<>();
-        boolean isUnhandled = false;
-        for (PostCommitSideEffect<Object> step : Inside.steps(effect)) { // They ignore the host's state.
-            if (step instanceof PostCommitSideEffect.Reply<Object> reply) {
-                Object message = reply.messageFor(invocation);
-                verifier.reply(message);
-                sideEffects.add(() -> reply.replyTo().tell(message));
-            } else if (step instanceof PostCommitSideEffect.Run<Object> run) {
-                sideEffects.add(() -> run.callback().accept(invocation));
-            } else if (step instanceof PostCommitSideEffect.Send<Object> send) {
-                verifier.command(send.message());
-                sent.add(new SentMessage(send.group(), send.entityId(), send.message()));
-            } else if (step instanceof PostCommitSideEffect.Stash) {
-                stash.requireRoom(behavior.stashCapacity(), verifier.system());
-                stash.add(command);
-            } else if (step instanceof PostCommitSideEffect.UnstashAll) {
-                sideEffects.add(stash::unstashAll);
-            }
-            invocation.isStopped |= step instanceof PostCommitSideEffect.Stop;
-            isUnhandled |= step instanceof PostCommitSideEffect.Unhandled;
+        Decision<AppliedEvent<State>, State> decision = behavior.handle(life, command, "", verifier::event);
+        List<Event> events = new ArrayList<>();
+        for (AppliedEvent<State> applied : decision.events()) {
+            verify(applied.state());
+            events.addAll(behavior.eventsOf(applied.event()));
         }
-        List<NumberedEvent> stored = Inside.events(effect);
-        journal.append(stored);
-        advance(invocation.after, sequenceNr + stored.size());
-        sideEffects.forEach(Runnable::run);
-        return new Outcome<>(List.copyOf(invocation.events), invocation.after, sent, isUnhandled, invocation.isStopped);
+        List<SentMessage> sent = new ArrayList<>();
+        for (PostCommitSideEffect.Send<?> send : decision.messages()) {
+            verifier.command(send.message());
+            sent.add(new SentMessage(send.group(), send.entityId(), send.message()));
+        }
+        for (Step step : decision.steps()) {
+            if (step instanceof Step.Reply reply) {
+                verifier.reply(reply.message());
+            }
+        }
+        if (decision.has(Step.Control.STASH)) {
+            stash.requireRoom(behavior.stashCapacity(), verifier.system());
+            stash.add(command);
+        }
+        journal.append(decision.events().stream()
+                .map(applied -> readBack(applied.event()))
+                .toList());
+        decision.events().forEach(applied -> life = behavior.lifeAfter(applied));
+        decision.steps().forEach(this::run);
+        return new Outcome<>(
+                List.copyOf(events),
+                decision.state(),
+                sent,
+                decision.unhandledReason() != null,
+                decision.has(Step.Control.STOP));
     }
 
-    private void advance(State next, long lastSequenceNr) {
-        state = isDeleted(next) ? behavior.emptyState() : next;
-        sequenceNr = lastSequenceNr;
-    }
-
-    private boolean isDeleted(@Nullable State candidate) {
-        return candidate != null && deletable != null && deletable.isDeleted(candidate);
+    private void run(Step step) {
+        if (step instanceof Step.Reply reply) {
+            reply.replyTo().tell(reply.message());
+        } else if (step instanceof Step.Tell tell) {
+            tell.target().tell(tell.message());
+        } else if (step instanceof Step.Callback callback) {
+            callback.action().run();
+        } else if (step == Step.Control.UNSTASH_ALL) {
+            stash.unstashAll();
+        }
     }
 
     private NumberedEvent readBack(NumberedEvent event) {
@@ -149,42 +151,6 @@ final class InMemoryEntity<Command, Event, State> {
     private void verify(@Nullable State candidate) {
         if (candidate != null && verifier.states()) {
             behavior.fromSnapshot(verifier.state(behavior.toSnapshot(candidate)));
-        }
-    }
-
-    /** Collects the results of one command. */
-    private final class Invocation implements NestedBehaviorAdapter.Host<State, NumberedEvent> {
-        final List<Event> events = new ArrayList<>();
-        State after = state;
-        boolean isStopped;
-
-        @Override
-        public long lastSequenceNr() {
-            return sequenceNr;
-        }
-
-        @Override
-        public boolean isFinal(State candidate) {
-            return isDeleted(candidate);
-        }
-
-        @Override
-        public NumberedEvent asStored(NumberedEvent event) {
-            return readBack(event);
-        }
-
-        @Override
-        public NumberedEvent wrap(NumberedEvent event, State before, State next) {
-            NumberedEvent stored = readBack(event);
-            verify(next);
-            events.addAll(behavior.eventsOf(event));
-            after = next;
-            return stored;
-        }
-
-        @Override
-        public Optional<NumberedEvent> additionalEvent(State last) {
-            return Optional.empty();
         }
     }
 }

@@ -14,7 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
 
 /**
  * Runs a replicated behavior that a test has spawned as an ordinary actor, if the configuration selects one of Pekko's in-memory
@@ -51,7 +51,7 @@ final class InMemorySpawner implements BiFunction<ReplicatedBehavior<?, ?, ?>, A
                         + " was spawned as an ordinary actor, which would store nothing. Start it with ClusterSharding.init or"
                         + " Raft.start. In a test, create the actor system with EventSourcedBehaviorTestKit.config(), which keeps"
                         + " the events in memory; see docs/guide/testing.md."));
-        if (new NestedBehaviorAdapter<>(behavior).timers().isPresent()) {
+        if (HandlerRunner.ofEntity(behavior).hasTimers()) {
             throw new IllegalStateException(name + " has timers, which do not run in a spawned actor. Test it with"
                     + " ReplicatedTestKit, or send the timers' commands with EventSourcedBehaviorTestKit.");
         }

@@ -5,7 +5,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 
 /**
@@ -20,7 +20,7 @@ record SerializationVerifier(
     /** Makes the check that a node makes when it starts hosting {@code behavior}, unless a check is disabled. */
     void verifyDeclaredClasses(ReplicatedBehavior<?, ?, ?> behavior) {
         if (commands && events && states) {
-            NestedBehaviorAdapter.missingClasses(system, behavior).ifPresent(missing -> {
+            StoredFormAdapter.missingClasses(system, behavior).ifPresent(missing -> {
                 throw new IllegalArgumentException("The commands, events or states of "
                         + behavior.getClass().getName() + " cannot be serialized. " + missing);
             });

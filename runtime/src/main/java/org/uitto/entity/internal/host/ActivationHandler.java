@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Terminated;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.entity.ClusterSharding;
@@ -22,15 +23,11 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.Inside;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyedCommand;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect.Stop;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect.Unhandled;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect.UnstashAll;
+import org.uitto.replicated.internal.effect.Step.Control;
 import org.uitto.replicated.internal.idempotency.KeyedCall;
-import org.uitto.replicated.internal.machine.Barriers;
+import org.uitto.replicated.internal.machine.Decisions;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 
 /**
@@ -55,19 +52,20 @@ final class ActivationHandler<Command> {
     private final StateMachineContext context;
     private final EntityInvoker<Command> invoker;
     private final KryoCodec codec;
-    private final Effect<EntityEvent, EntityTable> none;
+    private final EntityEventHandler<Command> eventHandler;
 
     ActivationHandler(
             Activations<Command> activations,
             EntityHost<Command> definition,
             StateMachineContext context,
-            EntityInvoker<Command> invoker) {
+            EntityInvoker<Command> invoker,
+            EntityEventHandler<Command> eventHandler) {
         this.activations = activations;
         this.definition = definition;
         this.context = context;
         this.invoker = invoker;
         this.codec = KryoCodec.get(context.system());
-        this.none = definition.Effect().none();
+        this.eventHandler = eventHandler;
         if (definition.activation.remembers() && !context.hasFourthVersion()) {
             LOG.warn(
                     "The entities of {} are not remembered until their group is upgraded; see docs/operate/upgrade.md.",
@@ -75,99 +73,106 @@ final class ActivationHandler<Command> {
         }
     }
 
-    /** Returns the effect for the group, given the one that {@code instance} has returned for {@code command}. */
-    Effect<EntityEvent, EntityTable> complete(
-            EntityTable entities,
-            EntityInstance<Command> instance,
-            Object command,
-            Source source,
-            Effect<EntityEvent, EntityTable> effect) {
+    /** Returns the activation that has to {@linkplain #complete complete} the decision of {@code instance}; null if it needs none. */
+    @Nullable
+    Activation<Command> activationFor(
+            EntityTable entities, EntityInstance<Command> instance, Object command, Source source, Decision<?, ?> own) {
         String id = instance.actor().entityId();
         Activation<Command> known = activations.find(id);
         if (known != null && source == Source.CLIENT) {
             known.lastCommandMillis = context.clock().getAsLong();
         }
-        // An effect with events cannot leave its command unhandled.
-        boolean remembers = definition.activation.remembers()
+        return remembers(entities, id, own) || source == Source.STASH || needsBarrier(instance, command, source, own)
+                ? activations.of(instance, entities)
+                : null;
+    }
+
+    /** A decision with events cannot leave its command unhandled. */
+    private boolean remembers(EntityTable entities, String id, Decision<?, ?> decision) {
+        return definition.activation.remembers()
                 && context.hasFourthVersion()
                 && !entities.mailboxOf(id).isRemembered()
-                && !has(effect, Unhandled.class);
-        if (!remembers && source != Source.STASH && !needsBarrier(instance, command, source, effect)) {
-            return effect;
-        }
-        Activation<Command> activation = activations.of(instance, entities);
-        List<EntityEvent> events = new ArrayList<>(Inside.events(effect));
-        if (remembers) {
-            events.add(new Remembered(id, true));
+                && decision.unhandledReason() == null;
+    }
+
+    /** Adds what {@code decision} does to the stash and to the activation, and the barrier after which that takes effect. */
+    Decision<EntityEvent, EntityTable> complete(
+            Activation<Command> activation,
+            Object command,
+            Source source,
+            Decision<EntityEvent, EntityTable> decision) {
+        List<EntityEvent> events = new ArrayList<>();
+        if (remembers(decision.state(), activation.id, decision)) {
+            events.add(new Remembered(activation.id, true));
         }
         StashedCommand unstashed =
-                source == Source.STASH && !has(effect, Unhandled.class) ? activation.unstashed : null;
-        StashedCommand stashed = !has(effect, PostCommitSideEffect.Stash.class)
+                source == Source.STASH && decision.unhandledReason() == null ? activation.unstashed : null;
+        StashedCommand stashed = !decision.has(Control.STASH)
                 ? null
                 : Objects.requireNonNullElseGet(unstashed, () -> stash(activation, command, source, events));
         if (unstashed != null && stashed == null) {
             events.addAll(removalOf(activation, unstashed, false));
         }
-        List<PostCommitSideEffect<EntityTable>> steps = new ArrayList<>(Inside.steps(effect));
-        steps.removeIf(ActivationHandler::concernsActivation);
-        Consumer<EntityTable> onComplete = after -> {
+        Runnable onComplete = () -> {
             if (unstashed != null) {
                 activation.unstashed = null;
             }
             if (stashed != null) {
                 activation.stash.add(stashed);
             }
-            if (has(effect, Stop.class)) {
+            if (decision.has(Control.STOP)) {
                 activations.next(activation, Step.STOP);
-            } else if (has(effect, UnstashAll.class)) {
+            } else if (decision.has(Control.UNSTASH_ALL)) {
                 activations.unstashAll(activation);
             }
         };
+        Decision<EntityEvent, EntityTable> completed = decision.andEvents(events, eventHandler::speculate)
+                .withSteps(decision.steps().stream()
+                        .filter(step -> !(step instanceof Control))
+                        .toList());
         if (source != Source.CLIENT
-                && events.isEmpty()
-                && steps.isEmpty()) { // Usually stashed again, which needs no quorum.
-            onComplete.accept(entities);
-            return none;
+                && completed.isReadOnly()
+                && completed.steps().isEmpty()) {
+            onComplete.run(); // Usually stashed again, which needs no quorum.
+            return completed;
         }
-        return Barriers.add(Inside.effect(events, steps), onComplete);
+        return completed.withBarrier(onComplete);
     }
 
-    /** Returns whether the next command could observe that {@code effect} is not complete, or act on its uncommitted events. */
-    private static boolean needsBarrier(
-            EntityInstance<?> instance, Object command, Source source, Effect<EntityEvent, EntityTable> effect) {
-        for (PostCommitSideEffect<EntityTable> step : Inside.steps(effect)) {
-            if (concernsActivation(step)) {
-                return true;
-            }
-        }
-        if (!instance.behavior().isPersistentBehavior() && !instance.actor().isStarted()) {
+    /** Returns the decision that persists {@code events}, and then calls {@code onComplete} with the state after them. */
+    private Decision<EntityEvent, EntityTable> persist(
+            EntityTable entities, List<EntityEvent> events, Consumer<EntityTable> onComplete) {
+        Decision<EntityEvent, EntityTable> decision =
+                Decision.<EntityEvent, EntityTable>none(entities).andEvents(events, eventHandler::speculate);
+        return decision.withBarrier(() -> onComplete.accept(decision.state()));
+    }
+
+    /** Returns whether the next command could observe that {@code own} is not complete, or act on its uncommitted events. */
+    private static boolean needsBarrier(EntityInstance<?> instance, Object command, Source source, Decision<?, ?> own) {
+        if (own.has(Control.STOP) || own.has(Control.STASH) || own.has(Control.UNSTASH_ALL)) {
+            return true;
+        } else if (!instance.runner().isPersistentBehavior()
+                && !instance.actor().isStarted()) {
             return false;
         }
-        return (instance.needsActivation() && !Inside.events(effect).isEmpty())
-                || (source == Source.CLIENT
-                        ? Barriers.actsAfterCommit(effect, command)
-                        : !Inside.steps(effect).isEmpty());
-    }
-
-    private static boolean concernsActivation(PostCommitSideEffect<?> step) {
-        return step instanceof Stop || step instanceof UnstashAll || step instanceof PostCommitSideEffect.Stash;
-    }
-
-    private static boolean has(Effect<?, ?> effect, Class<?> step) {
-        return Inside.steps(effect).stream().anyMatch(step::isInstance);
+        return source == Source.CLIENT
+                ? (instance.needsActivation() && !own.events().isEmpty()) || Decisions.actsAfterCommit(own, command)
+                : instance.needsActivation()
+                        || !own.steps().isEmpty()
+                        || !own.messages().isEmpty();
     }
 
     /** Returns the item for the stash. A client's command is replicated by one of the {@code events}, because its session counts it as done. */
     private StashedCommand stash(
             Activation<Command> activation, Object command, Source source, List<EntityEvent> events) {
-        activation.stash.requireRoom(activation.instance.behavior().stashCapacity(), context.system());
+        activation.stash.requireRoom(activation.instance.runner().stashCapacity(), context.system());
         if (source == Source.SELF) {
             return new StashedCommand(0, command);
         } else if (!context.hasFourthVersion()) {
             throw new IllegalStateException(
                     "An entity of " + definition.key.name()
                             + " cannot stash a command before its group is upgraded. Update all nodes, then run \"uitto upgrade\".");
-        } else if (!Barriers.acceptsLateReply(command)) {
+        } else if (!Decisions.acceptsLateReply(command)) {
             throw new IllegalStateException(
                     "An entity cannot stash a command of a ReplicatedFlow. Send it with ask, for example in mapAsync.");
         }
@@ -185,20 +190,15 @@ final class ActivationHandler<Command> {
     }
 
     /** Starts an entity, unless it is running. */
-    Effect<EntityEvent, EntityTable> start(EntityTable entities, String id) {
+    Decision<EntityEvent, EntityTable> start(EntityTable entities, String id) {
         EntityInvoker<Command>.Invocation invocation = invoker.start(entities, id);
-        return complete(
-                entities,
-                invocation.entity().instance(),
-                Step.START,
-                Source.CLIENT,
-                invocation
-                        .initialSignals()
-                        .map(signals -> none.thenRun(signals))
-                        .orElse(none));
+        Decision<EntityEvent, EntityTable> signals = invocation.withInitialSignals(() -> Decision.none(entities));
+        Activation<Command> activation =
+                activationFor(entities, invocation.entity().instance(), Step.START, Source.CLIENT, signals);
+        return activation == null ? signals : complete(activation, Step.START, Source.CLIENT, signals);
     }
 
-    Effect<EntityEvent, EntityTable> handle(EntityTable entities, ActivationCommand<Command> command) {
+    Decision<EntityEvent, EntityTable> handle(EntityTable entities, ActivationCommand<Command> command) {
         String id = command.entityId();
         Activation<Command> activation = activations.find(id);
         EntityActor<?> actor = command.actor();
@@ -207,14 +207,14 @@ final class ActivationHandler<Command> {
             boolean isDue = message == Step.RESUME
                     ? activations.owns(entities, id) && entities.findOwned(definition.key, id) != null
                     : !entities.mailboxOf(id).isEmpty();
-            return isDue ? start(entities, id) : none;
+            return isDue ? start(entities, id) : Decision.none(entities);
         } else if (activation == null
                 || !activation.instance.actor().equals(actor)
                 || !activations.owns(entities, id)) {
             if (!(message instanceof Step || message instanceof KeyedCall)) {
                 actor.drop(message);
             }
-            return none;
+            return Decision.none(entities);
         } else if (message == Step.STOP) {
             return stop(entities, activation);
         } else if (message == Step.RESTART || activation.evicted != null) {
@@ -226,22 +226,21 @@ final class ActivationHandler<Command> {
         } else if (message instanceof ClusterSharding.Passivate<?> request
                 && !request.entity().equals(actor.self())) {
             request.entity().unsafeUpcast().tell(request);
-            return none;
+            return Decision.none(entities);
         } else if (message == Step.PASSIVATE || message instanceof ClusterSharding.Passivate) {
             return passivate(entities, activation);
         }
         Object resolved = actor.resolve(message);
-        return resolved == null ? none : receive(entities, activation, resolved, Source.SELF);
+        return resolved == null ? Decision.none(entities) : receive(entities, activation, resolved, Source.SELF);
     }
 
-    @SuppressWarnings("unchecked") // Its reference accepts only commands.
-    private Effect<EntityEvent, EntityTable> receive(
+    private Decision<EntityEvent, EntityTable> receive(
             EntityTable entities, Activation<Command> activation, Object message, Source source) {
         EntityInvoker<Command>.Invocation invocation = invoker.start(entities, activation.id);
         if (!(message instanceof Terminated terminated)) {
-            return invocation.handle((Command) message, source);
+            return invocation.handle(message, source);
         } else if (activation.instance.sendSignal(invocation.entity().state(), terminated)) {
-            return none;
+            return Decision.none(entities);
         }
         LOG.error(
                 "Entity {} of {} stops, because it has no handler for {}. Add one, or use watchWith.",
@@ -251,34 +250,35 @@ final class ActivationHandler<Command> {
         return stop(entities, activation);
     }
 
-    private Effect<EntityEvent, EntityTable> unstash(EntityTable entities, Activation<Command> activation) {
+    private Decision<EntityEvent, EntityTable> unstash(EntityTable entities, Activation<Command> activation) {
         StashedCommand rejected = activation.unstashed;
         StashedCommand next = rejected == null ? activation.stash.poll() : null;
         activation.unstashed = next;
         if (rejected != null) {
             activations.next(activation, Step.UNSTASH);
-            return Barriers.add(
-                    definition.Effect().persist(removalOf(activation, rejected, true)),
+            return persist(
+                    entities,
+                    removalOf(activation, rejected, true),
                     after -> activations.drop(activation, rejected, "it was rejected or unhandled"));
         } else if (next == null) {
-            return none;
+            return Decision.none(entities);
         }
         activations.next(activation, Step.UNSTASH);
         if (next.number() != 0 && !entities.mailboxOf(activation.id).stash().contains(next.number())) {
             activation.unstashed = null; // A durable message that was erased, or has returned to the inbox.
-            return none;
+            return Decision.none(entities);
         }
         Object command = next.decode(codec);
         if (command instanceof KeyedCommand) { // The row of its key must be loaded and checked first.
             activations.next(activation, command);
-            return none;
+            return Decision.none(entities);
         }
         return receive(entities, activation, command, Source.STASH);
     }
 
-    private Effect<EntityEvent, EntityTable> passivate(EntityTable entities, Activation<Command> activation) {
+    private Decision<EntityEvent, EntityTable> passivate(EntityTable entities, Activation<Command> activation) {
         if (activation.isPassivating) {
-            return none;
+            return Decision.none(entities);
         }
         activation.isPassivating = true;
         Optional<Command> stopMessage = definition.activation.stopMessage();
@@ -290,12 +290,13 @@ final class ActivationHandler<Command> {
     }
 
     /** An entity that has deleted itself is no longer remembered. */
-    private Effect<EntityEvent, EntityTable> restart(EntityTable entities, Activation<Command> activation) {
+    private Decision<EntityEvent, EntityTable> restart(EntityTable entities, Activation<Command> activation) {
         boolean isForgotten = activation.evicted != null
                 && entities.mailboxOf(activation.id).isRemembered()
                 && entities.findOwned(definition.key, activation.id) == null;
-        return Barriers.add(
-                isForgotten ? definition.Effect().persist(new Remembered(activation.id, false)) : none,
+        return persist(
+                entities,
+                isForgotten ? List.of(new Remembered(activation.id, false)) : List.of(),
                 after -> activations.restart(activation, after));
     }
 
@@ -322,15 +323,16 @@ final class ActivationHandler<Command> {
         return "a " + KeyedCommand.unwrap(message).getClass().getName();
     }
 
-    private Effect<EntityEvent, EntityTable> stop(EntityTable entities, Activation<Command> activation) {
+    private Decision<EntityEvent, EntityTable> stop(EntityTable entities, Activation<Command> activation) {
         DurableMailbox mailbox = entities.mailboxOf(activation.id);
         List<EntityEvent> events = new ArrayList<>();
         mailbox.commands().keySet().forEach(number -> events.add(new Unstashed(activation.id, number, true)));
         if (activation.isPassivating && mailbox.isRemembered()) {
             events.add(new Remembered(activation.id, false));
         }
-        return Barriers.add(
-                definition.Effect().persist(events),
+        return persist(
+                entities,
+                events,
                 after -> activations.stopAndResume(activation, after, definition.activation.restartBackoff()));
     }
 }

@@ -278,9 +278,7 @@ final class Activations<Command> {
                 EntityRecord record = activation.evicted == null
                         ? entities.find(definition.key.sliceOf(activation.id), activation.id)
                         : null;
-                boolean isLastValid = !isOwned
-                        || activation.evicted != null
-                        || (last.isOf(record) && !activation.instance.behavior().hasChanges());
+                boolean isLastValid = !isOwned || activation.evicted != null || (last.isOf(record) && !last.isStale());
                 activation.instance.sendSignal(
                         (isLastValid ? last : cache.activateWith(activation.instance, record)).state(),
                         PostStop.instance());

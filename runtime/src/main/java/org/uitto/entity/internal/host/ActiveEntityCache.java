@@ -17,6 +17,8 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /**
@@ -43,6 +45,15 @@ final class ActiveEntityCache<Command> {
      */
     record ActiveEntity<Command>(
             @Nullable EntityRecord record, Object state, EntityInstance<Command> instance, boolean hasChanged) {
+        Life<Object> life() {
+            return new Life<>(state, record == null ? 0 : record.sequenceNr());
+        }
+
+        /** Returns whether its state has been changed in place by a command or an event that has failed. */
+        boolean isStale() {
+            return instance.runner().hasChangesAfter(record == null ? 0 : record.sequenceNr());
+        }
+
         /** Returns whether this entry holds the state of {@code other}. */
         boolean isOf(@Nullable EntityRecord other) {
             return record == null ? other == null : record.isSameAs(other);
@@ -115,9 +126,9 @@ final class ActiveEntityCache<Command> {
      */
     ActiveEntity<Command> activate(@Nullable EntityRecord record, String id) {
         ActiveEntity<Command> known = find(id);
-        if (known != null && known.instance.behavior().hasChanges()) { // By a command or an event that has failed.
+        if (known != null && known.isStale()) {
             known = activateWith(known.instance, known.record);
-            known.instance.behavior().disown();
+            known.instance.runner().disown();
             put(id, known);
         }
         if (known != null && known.isOf(record)) {
@@ -145,7 +156,7 @@ final class ActiveEntityCache<Command> {
         if (known != null
                 && (known.instance.createdInTerm == term
                         || !(known.instance.needsActivation()
-                                || known.instance.behavior().isPersistentBehavior()))) {
+                                || known.instance.runner().isPersistentBehavior()))) {
             return activate(record, id);
         }
         EntityActor<Command> actor = new EntityActor<>(system, id, home);
@@ -160,12 +171,6 @@ final class ActiveEntityCache<Command> {
                 actor.stop();
             }
         }
-    }
-
-    /** Like {@link #activate}, for an event that the latest command has already applied. */
-    ActiveEntity<Command> beforeProposed(@Nullable EntityRecord record, String id) {
-        ActiveEntity<Command> known = find(id);
-        return known != null && known.isOf(record) ? known : activate(record, id);
     }
 
     private EntityInstance<Command> newInstance(EntityActor<Command> actor) {
@@ -205,8 +210,8 @@ final class ActiveEntityCache<Command> {
         return new ActiveEntity<>(
                 record,
                 record == null
-                        ? instance.behavior().emptyState()
-                        : instance.behavior().fromSnapshot(stateOf(record, codec)),
+                        ? instance.runner().emptyState()
+                        : instance.runner().fromSnapshot(stateOf(record, codec)),
                 instance,
                 false);
     }
@@ -229,35 +234,49 @@ final class ActiveEntityCache<Command> {
     }
 
     /**
-     * Returns the record that replaces that of {@code before} after an event. The first event after activation
-     * serializes the state immediately, because the entity is probably one of very many and will be passivated before
-     * its next event. So does every event at the memory limit, because a serialized record can be packed.
+     * Returns the entry that replaces {@code before} after an event. The first event after activation serializes the state
+     * immediately, because the entity is probably one of very many and will be passivated before its next event. So does every event
+     * at the memory limit, because a serialized record can be packed.
      */
-    EntityRecord next(String id, ActiveEntity<Command> before, Object state, long[] times, long sequenceNr) {
+    ActiveEntity<Command> next(String id, ActiveEntity<Command> before, AppliedEvent<Object> applied) {
         EntityInstance<Command> instance = before.instance;
-        NumberedEvent change = instance.behavior().takeChange();
-        if (change != null) {
+        long[] times = EntityEventHandler.timesOf(before.record);
+        long sequenceNr = applied.event().sequenceNr();
+        Object state = applied.state();
+        EntityRecord record;
+        if (applied.isInPlace()) {
+            NumberedEvent change = applied.readBack();
             ReplayedState version = ReplayedState.after(
                     Objects.requireNonNull(before.record), change, codec, () -> detachedInstance(id));
-            EntityRecord deferred = EntityRecord.of(version, times, sequenceNr);
+            record = EntityRecord.of(version, times, sequenceNr);
             boolean isNewClass = eventCounts.getOrDefault(change.event().getClass(), 0) < FIRST_EVENTS;
-            boolean isReplayDue =
-                    (isNewClass || version.events().size() >= instance.ownedSize / VALUES_PER_DEFERRED_EVENT)
-                            && !instance.behavior().hasChanges();
-            Object after = isReplayDue ? replay(instance, deferred, state) : state;
-            if (isNewClass && isReplayDue) {
-                eventCounts.merge(change.event().getClass(), 1, Integer::sum);
+            boolean isLastOfCommand = !instance.runner().hasChangesAfter(sequenceNr);
+            if (isLastOfCommand
+                    && (isNewClass || version.events().size() >= instance.ownedSize / VALUES_PER_DEFERRED_EVENT)) {
+                state = replay(instance, record, state);
+                eventCounts.merge(change.event().getClass(), isNewClass ? 1 : 0, Integer::sum);
             }
-            put(id, new ActiveEntity<>(deferred, after, instance, true));
-            return deferred;
+        } else {
+            record = EntityRecord.of(instance.runner().toSnapshot(state), times, sequenceNr);
+            if (!before.hasChanged || isMemoryFull.getAsBoolean()) {
+                passivate(record);
+            }
+            if (before.hasChanged
+                    && instance.runner().mayChangeInPlace()
+                    && guard.sizeOfChangedState() >= MIN_IN_PLACE_SIZE) {
+                state = own(instance, new Life<>(state, sequenceNr));
+            }
         }
-        EntityRecord record = EntityRecord.of(before.instance.behavior().toSnapshot(state), times, sequenceNr);
-        if (!before.hasChanged || isMemoryFull.getAsBoolean()) {
-            passivate(record);
-        }
-        boolean isLarge =
-                before.hasChanged && instance.mayChangeInPlace() && guard.sizeOfChangedState() >= MIN_IN_PLACE_SIZE;
-        put(id, new ActiveEntity<>(record, isLarge ? own(instance, state) : state, instance, true));
+        ActiveEntity<Command> after = new ActiveEntity<>(record, state, instance, true);
+        put(id, after);
+        return after;
+    }
+
+    /** Returns the record after an event of a life that has started within a command. It stays out of the cache, and gets its own instance later. */
+    EntityRecord passivated(EntityInstance<Command> instance, AppliedEvent<Object> applied) {
+        EntityRecord record = new EntityRecord(
+                instance.runner().toSnapshot(applied.state()), applied.event().sequenceNr());
+        passivate(record);
         return record;
     }
 
@@ -266,29 +285,28 @@ final class ActiveEntityCache<Command> {
         return new EntityInstance<>(actor, behaviors.apply(actor), MutableStateCopier.ofEntities(codec));
     }
 
-    /** Returns the copy of {@code state} to change in place, unless it turns out to be unsuitable. */
-    private Object own(EntityInstance<Command> instance, Object state) {
-        Object copy = instance.behavior().own(state);
+    /** Returns the copy of the state to change in place, unless it turns out to be unsuitable. */
+    private Object own(EntityInstance<Command> instance, Life<Object> life) {
+        Object copy = instance.runner().own(life);
         instance.ownedSize = guard.sizeOfChangedState();
         if (instance.ownedSize < MIN_IN_PLACE_SIZE) {
-            instance.behavior().disown();
+            instance.runner().disown();
         }
         return copy;
     }
 
     /** Continues with the state that the events alone lead to. */
     private Object replay(EntityInstance<Command> instance, EntityRecord record, Object changed) {
-        instance.behavior().markChanged(); // In case the replay fails.
 
         if (!hasLoggedLostChange
-                && !record.hasStateOf(new EntityRecord(instance.behavior().toSnapshot(changed)), codec)) {
+                && !record.hasStateOf(new EntityRecord(instance.runner().toSnapshot(changed)), codec)) {
             hasLoggedLostChange = true;
             LOG.error(
                     "The state of entity {} of {} differs from the result of its events, and is reloaded. Change a state only in the event handler, and keep that deterministic.",
                     instance.actor().entityId(),
                     key.name());
         }
-        return own(instance, activateWith(instance, record).state);
+        return own(instance, activateWith(instance, record).life());
     }
 
     /** Returns the record that replaces {@code record} when its timers are set. Does not activate the entity. */

@@ -1,7 +1,7 @@
 package org.uitto.entity.internal.host;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Deleted;
@@ -22,21 +22,18 @@ import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.machine.Decisions;
 
 /** Applies events to the entities of one group. A committed event that fails affects its own entity only. */
 final class EntityEventHandler<Command> {
-    /** A state change that a command handler has already computed. */
-    record Transition(
-            EntityInstance<?> instance, EntityEvent event, NumberedEvent applied, Object before, Object after) {}
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
     private final ActiveEntityCache<Command> active;
     private final EntityFailures<Command> failures;
-
-    /** The transitions of the latest command, in order. They are kept so that its events need not be applied twice. */
-    private final Queue<Transition> proposed = new ArrayDeque<>();
 
     EntityEventHandler(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> active) {
         this.key = key;
@@ -53,13 +50,42 @@ final class EntityEventHandler<Command> {
         return failures;
     }
 
-    /** Discards the transitions of the previous command. */
-    void startCommand() {
-        proposed.clear();
+    /** Returns the decision for an effect of the host itself. */
+    Decision<EntityEvent, EntityTable> decide(EntityTable entities, Effect<EntityEvent, EntityTable> effect) {
+        return Decisions.of(entities, effect, this::speculate);
     }
 
-    void propose(Transition transition) {
-        proposed.add(transition);
+    /** Returns the table after the events of a command, which the runner of {@code entity} has applied. */
+    EntityTable record(
+            EntityTable entities, String id, ActiveEntity<Command> entity, List<AppliedEvent<Object>> events) {
+        int slice = key.sliceOf(id);
+        EntityTable after = entities;
+        ActiveEntity<Command> current = entity;
+        EntityRecord record = entities.find(slice, id);
+        for (AppliedEvent<Object> applied : events) {
+            requireState(entity.instance(), applied);
+            EntityRecord before = record;
+            if (applied.endsLife()) {
+                current = null;
+                record = null;
+            } else if (current == null) {
+                record = active.passivated(entity.instance(), applied);
+            } else {
+                current = active.next(id, current, applied);
+                record = current.record();
+            }
+            after = record == null ? without(after, slice, id, before) : after.with(slice, id, before, record);
+        }
+        return after.withOwnEvent(slice, id);
+    }
+
+    private void requireState(EntityInstance<Command> instance, AppliedEvent<Object> applied) {
+        // A null state could be written, but not read back.
+        if (applied.state() == null && !instance.runner().isPersistentBehavior()) {
+            throw new IllegalStateException("The event handler of " + key.name() + " returned null for "
+                    + applied.event().event().getClass().getName()
+                    + ". An entity always has a state; to delete it, let its behavior implement Deletable.");
+        }
     }
 
     /** Applies an event that is not in the log yet, and throws if its entity cannot. */
@@ -127,14 +153,17 @@ final class EntityEventHandler<Command> {
             EntityTable entities, int slice, @Nullable EntityRecord record, EntityEvent event) {
         String id = event.entityId();
         if (event instanceof Happened happened) {
-            Transition known = takeTransition(happened);
-            ActiveEntity<Command> before =
-                    known == null ? active.activate(record, id) : active.beforeProposed(record, id);
-            Object after = stateAfter(before, happened, known);
-            return before.instance().isDeleted(after)
+            ActiveEntity<Command> before = active.activate(record, id);
+            AppliedEvent<Object> applied = before.instance().runner().apply(before.life(), happened.numbered());
+            requireState(before.instance(), applied);
+            return applied.endsLife()
                     ? without(entities, slice, id, record)
                     : entities.with(
-                            slice, id, record, active.next(id, before, after, timesOf(record), happened.sequenceNr()));
+                            slice,
+                            id,
+                            record,
+                            Objects.requireNonNull(
+                                    active.next(id, before, applied).record()));
         } else if (event instanceof TimersSet set && record != null) {
             long[] times = set.times().stream().mapToLong(Long::longValue).toArray();
             return entities.with(slice, id, record, active.withTimes(id, record, times));
@@ -146,27 +175,6 @@ final class EntityEventHandler<Command> {
         active.evict(id);
         failures.onRemoved(id);
         return entities.without(slice, id, record);
-    }
-
-    @SuppressWarnings("ReferenceEquality") // A miss only repeats the call of the event handler.
-    private @Nullable Transition takeTransition(Happened event) {
-        Transition head = proposed.poll();
-        return head != null && head.event() == event ? head : null;
-    }
-
-    private Object stateAfter(ActiveEntity<Command> before, Happened event, @Nullable Transition known) {
-        Object after = known != null && known.instance() == before.instance() && known.before() == before.state()
-                ? known.after()
-                : before.instance().apply(before.state(), known != null ? known.applied() : event.numbered());
-        if (after == null
-                && !before.instance()
-                        .behavior()
-                        .isPersistentBehavior()) { // A null state could be written, but not read back.
-            throw new IllegalStateException("The event handler of " + key.name() + " returned null for "
-                    + event.event().getClass().getName()
-                    + ". An entity always has a state; to delete it, let its behavior implement Deletable.");
-        }
-        return after;
     }
 
     /** Returns the timer deadlines of an entity. */

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.host;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
@@ -13,12 +14,12 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.CommandHandler;
-import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Decider;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.RowHost;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
@@ -29,7 +30,8 @@ import org.uitto.replicated.internal.machine.StateMachineDefinition;
  * test kits call its handlers.
  */
 public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<Command>, EntityEvent, EntityTable>
-        implements StateMachineDefinition<EntityCommand<Command>, EntityEvent, EntityTable> {
+        implements StateMachineDefinition<EntityCommand<Command>, EntityEvent, EntityTable>,
+                Decider<EntityCommand<Command>, EntityEvent, EntityTable> {
     final EntityTypeKey<Command> key;
     final Function<EntityActor<Command>, ReplicatedBehavior<Command, ?, ?>> behaviors;
     final ActivationSettings<Command> activation;
@@ -109,16 +111,20 @@ public final class EntityHost<Command> extends ReplicatedBehavior<EntityCommand<
     }
 
     @Override
+    public Decision<EntityEvent, EntityTable> decide(
+            EntityTable entities, EntityCommand<Command> command, UnaryOperator<Object> readBack) {
+        Decision<EntityEvent, EntityTable> decision = standalone().handle(entities, command);
+        if (decision.has(Step.Control.STASH)) {
+            throw new IllegalStateException(
+                    "An entity of " + key.name()
+                            + " stashes a command, but has no mailbox here. Test it with EventSourcedBehaviorTestKit, or give ReplicatedTestKit a model of your own.");
+        }
+        return decision;
+    }
+
+    @Override
     protected CommandHandler<EntityCommand<Command>, EntityEvent, EntityTable> commandHandler() {
-        return (entities, command) -> {
-            Effect<EntityEvent, EntityTable> effect = standalone().handle(entities, command);
-            if (Inside.steps(effect).stream().anyMatch(PostCommitSideEffect.Stash.class::isInstance)) {
-                throw new IllegalStateException(
-                        "An entity of " + key.name()
-                                + " stashes a command, but has no mailbox here. Test it with EventSourcedBehaviorTestKit, or give ReplicatedTestKit a model of your own.");
-            }
-            return effect;
-        };
+        throw new UnsupportedOperationException("Commands are handled by decide");
     }
 
     @Override

@@ -1,6 +1,5 @@
 package org.uitto.entity.internal.host;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.uitto.entity.EntityCommand.ForgetImport;
@@ -10,41 +9,68 @@ import org.uitto.entity.EntityEvent.Deleted;
 import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ImportAnswer;
+import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityRecordWithTimers;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 
 /** Handles the commands that import an entity from another journal. */
 final class EntityImporter<Command> {
     private final EntityTypeKey<Command> key;
     private final EntityInvoker<Command> invoker;
     private final EffectFactory<EntityEvent, EntityTable> effects;
+    private final EntityEventHandler<Command> events;
 
     EntityImporter(
             EntityTypeKey<Command> key,
             EntityInvoker<Command> invoker,
-            EffectFactory<EntityEvent, EntityTable> effects) {
+            EffectFactory<EntityEvent, EntityTable> effects,
+            EntityEventHandler<Command> events) {
         this.key = key;
         this.invoker = invoker;
         this.effects = effects;
+        this.events = events;
     }
 
     /** Persists the events of {@code batch} if it is the next one; otherwise replies with the progress so far. */
-    Effect<EntityEvent, EntityTable> onImport(EntityTable entities, Import<Command> batch, boolean hasThirdVersion) {
+    Decision<EntityEvent, EntityTable> onImport(EntityTable entities, Import<Command> batch, boolean hasThirdVersion) {
         String id = batch.entityId();
         EntityRecord record = entities.findOwned(key, id);
         ImportAnswer progress = ImportHandler.status(record, entities.importOf(key.sliceOf(id), id), batch);
         if (!ImportHandler.isNext(batch, progress)) {
-            return effects.reply(batch.replyTo(), progress);
+            return events.decide(entities, effects.reply(batch.replyTo(), progress));
         }
         EntityInvoker<Command>.Invocation invocation = invoker.startPassive(entities, id);
-        if (batch.isLast()) {
-            invocation.recomputeTimers();
+        List<AppliedEvent<Object>> applied;
+        try {
+            applied = ImportHandler.apply(batch, invocation, hasThirdVersion);
+        } catch (ImportHandler.RefusedException e) {
+            return events.decide(
+                    entities,
+                    effects.reply(
+                            batch.replyTo(), ImportHandler.refused(batch.after(), String.valueOf(e.getMessage()))));
         }
-        List<EntityEvent> events = new ArrayList<>();
-        ImportAnswer reply = ImportHandler.apply(batch, invocation.entity(), invocation, events, hasThirdVersion);
-        return effects.persist(events).thenReply(batch.replyTo(), after -> reply);
+        ActiveEntity<Command> entity = invocation.entity();
+        long upTo = batch.events().isEmpty()
+                ? batch.after()
+                : batch.events().get(batch.events().size() - 1).number();
+        Object state = applied.isEmpty()
+                ? entity.state()
+                : applied.get(applied.size() - 1).state();
+        Step reply = new Step.Reply(batch.replyTo().unsafeUpcast(), ImportHandler.accepted(upTo));
+        boolean exists = entity.record() != null || !applied.isEmpty();
+        boolean updatesTimers =
+                exists && (batch.isLast() || (entity.record() instanceof EntityRecordWithTimers && !applied.isEmpty()));
+        return invocation
+                .record(Decision.of(state, List.of(reply)).withEvents(applied, state), updatesTimers)
+                .andEvents(
+                        batch.events().isEmpty() ? List.of() : List.of(new Imported(id, batch.source(), upTo)),
+                        events::speculate);
     }
 
     /** Deletes the entity and its import progress, so that it can be imported again. */

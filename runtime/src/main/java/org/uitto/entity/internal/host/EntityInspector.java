@@ -20,7 +20,8 @@ import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.machine.CodeChecksum;
 
 /**
@@ -63,8 +64,8 @@ public final class EntityInspector<Command> {
             try {
                 ReplicatedBehavior<Command, ?, ?> created = behaviors.apply(id);
                 // The empty state and the tag may depend on the id too.
-                var unusedState = storedEmptyState(new NestedBehaviorAdapter<>(created));
-                var unusedTags = NestedBehaviorAdapter.hasTags(created);
+                var unusedState = storedEmptyState(HandlerRunner.ofEntity(created));
+                var unusedTags = StoredFormAdapter.hasTags(created);
                 example = created;
                 exampleId = id;
                 return;
@@ -119,14 +120,14 @@ public final class EntityInspector<Command> {
     }
 
     private static List<Class<?>> classesOf(ReplicatedBehavior<?, ?, ?> behavior) {
-        Object emptyState = storedEmptyState(new NestedBehaviorAdapter<>(behavior));
+        Object emptyState = storedEmptyState(HandlerRunner.ofEntity(behavior));
         return emptyState == null ? List.of(behavior.getClass()) : List.of(behavior.getClass(), emptyState.getClass());
     }
 
     /** Returns the behavior of a real entity, and throws a {@link ConfigurationException} until one is serializable. */
     public ReplicatedBehavior<Command, ?, ?> requireSerializable(ReplicatedBehavior<Command, ?, ?> behavior) {
         if (!isChecked) {
-            missing(behavior, storedEmptyState(new NestedBehaviorAdapter<>(behavior)))
+            missing(behavior, storedEmptyState(HandlerRunner.ofEntity(behavior)))
                     .ifPresent(missing -> {
                         throw new ConfigurationException(
                                 "uitto.kryo.registrations: the commands, events or states of entity type "
@@ -181,12 +182,12 @@ public final class EntityInspector<Command> {
                 : Optional.empty();
         return new EntityTypeInfo(
                 typeKey,
-                NestedBehaviorAdapter.hasTags(example),
+                StoredFormAdapter.hasTags(example),
                 example instanceof PersistentBehavior ? prefix.filter(this::precedesUnchangedIds) : prefix,
                 persistenceId.substring(0, Math.max(0, persistenceId.indexOf('|'))));
     }
 
-    private static <State> @Nullable Object storedEmptyState(NestedBehaviorAdapter<?, ?, State> behavior) {
+    private static <State> @Nullable Object storedEmptyState(HandlerRunner<?, ?, State> behavior) {
         return behavior.emptyState() == null ? null : behavior.toSnapshot(behavior.emptyState());
     }
 
@@ -215,7 +216,7 @@ public final class EntityInspector<Command> {
     }
 
     private Optional<String> missing(ReplicatedBehavior<?, ?, ?> example, @Nullable Object emptyState) {
-        Optional<String> missing = NestedBehaviorAdapter.missingClasses(system, example);
+        Optional<String> missing = StoredFormAdapter.missingClasses(system, example);
         if (missing.isPresent() || emptyState == null) {
             return missing;
         }

@@ -6,26 +6,22 @@ import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.entity.Deletable;
-import org.uitto.entity.ImportedState;
 import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 
 /** The behavior instance of an active entity, created on activation. Not thread-safe. */
 public final class EntityInstance<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(EntityInstance.class);
 
     private final EntityActor<Command> actor;
-    private final NestedBehaviorAdapter<Command, Object, Object> behavior;
+    private final HandlerRunner<Command, Object, Object> runner;
     private final @Nullable NestedBehaviorTimers<Command, Object> timers;
-    private final @Nullable Deletable<Object> deletable;
     private final boolean handlesSignals;
     private final boolean handlesStop;
 
@@ -41,25 +37,19 @@ public final class EntityInstance<Command> {
     @SuppressWarnings("unchecked") // It only receives its own events and states.
     public EntityInstance(EntityActor<Command> actor, ReplicatedBehavior<Command, ?, ?> own, MutableStateCopier guard) {
         this.actor = actor;
-        this.behavior = new NestedBehaviorAdapter<>((ReplicatedBehavior<Command, Object, Object>) own, guard);
-        this.timers = behavior.timers().map(NestedBehaviorTimers::new).orElse(null);
-        this.handlesSignals = !behavior.signals().isEmpty();
-        this.deletable = own instanceof Deletable ? (Deletable<Object>) own : null;
-        behavior.endAt(this::isDeleted);
+        this.runner = HandlerRunner.ofEntity((ReplicatedBehavior<Command, Object, Object>) own, guard);
+        this.timers = runner.hasTimers() ? new NestedBehaviorTimers<>(runner::timers) : null;
+        this.handlesSignals = !runner.signals().isEmpty();
+
         if (actor.isExposed()) {
-            actor.observe(behavior::isApplying);
+            actor.observe(runner::isApplying);
         }
         this.handlesStop =
-                handlesSignals && behavior.signals().stream().anyMatch(type -> type.isInstance(PostStop.instance()));
+                handlesSignals && runner.signals().stream().anyMatch(type -> type.isInstance(PostStop.instance()));
     }
 
     boolean hasId(String entityId) {
         return actor.entityId().equals(entityId);
-    }
-
-    /** Returns whether nothing looks at a state once the next event has been applied to it. */
-    boolean mayChangeInPlace() {
-        return behavior.isPersistentBehavior() && !behavior.isDurableState() && timers == null && deletable == null;
     }
 
     boolean handlesStop() {
@@ -75,23 +65,13 @@ public final class EntityInstance<Command> {
         return actor.isExposed() || handlesStop;
     }
 
-    public NestedBehaviorAdapter<Command, Object, Object> behavior() {
-        return behavior;
-    }
-
-    /** Returns the state after {@code event}, which may be an imported snapshot. */
-    public Object apply(Object state, NumberedEvent event) {
-        return event.event() instanceof ImportedState imported ? imported.state() : behavior.apply(state, event);
+    public HandlerRunner<Command, Object, Object> runner() {
+        return runner;
     }
 
     /** Returns null if the behavior never has timers. */
     public @Nullable NestedBehaviorTimers<Command, Object> timers() {
         return timers;
-    }
-
-    /** @param state may be null before the first event, if that is the behavior's empty state */
-    boolean isDeleted(@Nullable Object state) {
-        return state != null && deletable != null && deletable.isDeleted(state);
     }
 
     /**
@@ -106,7 +86,7 @@ public final class EntityInstance<Command> {
     public Optional<Runnable> initialSignals(Object state, long term) {
         if (!handlesSignals || term == 0 || signaledTerm == term) {
             return Optional.empty();
-        } else if (behavior.isPersistentBehavior()) {
+        } else if (runner.isPersistentBehavior()) {
             sendInitialSignals(state, term);
             return Optional.empty();
         }
@@ -124,7 +104,7 @@ public final class EntityInstance<Command> {
     /** Returns whether the behavior has a handler for {@code signal}. */
     boolean sendSignal(Object state, Signal signal) {
         try {
-            return behavior.signal(state, signal);
+            return runner.signal(state, signal);
         } catch (Throwable e) {
             LOG.error(
                     "The handler of signal {} failed for entity {}",

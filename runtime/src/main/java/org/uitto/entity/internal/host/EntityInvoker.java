@@ -1,11 +1,12 @@
 package org.uitto.entity.internal.host;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
@@ -16,13 +17,14 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.entity.internal.timers.TimerOwner;
-import org.uitto.replicated.Effect;
 import org.uitto.replicated.NumberedEvent;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.KeyedCall;
 
-/** Runs the command handler of one entity, and turns its events and timers into events of the group. */
+/** Activates one entity, passes a command to its {@link HandlerRunner}, and turns the decision into one of the group. */
 final class EntityInvoker<Command> {
 
     private final EntityTypeKey<Command> key;
@@ -70,22 +72,17 @@ final class EntityInvoker<Command> {
     }
 
     /** The handling of one command by one entity. */
-    final class Invocation implements NestedBehaviorAdapter.Host<Object, EntityEvent>, TimerOwner<Command> {
+    final class Invocation implements TimerOwner<Command> {
         private final EntityTable entities;
         private final String id;
         private final @Nullable ActivationHandler<Command> leader;
         private final ActiveEntity<Command> entity;
         private final EntityInstance<Command> instance;
         private final boolean awaitsGroupCount;
-        private long[] timesBefore;
+        private final long[] timesBefore;
 
         /** The timer deadlines that apply if the command changes nothing. */
         private long[] times;
-
-        private boolean isChanged;
-
-        /** The latest result of {@link #asStored}. */
-        private @Nullable NumberedEvent applied;
 
         private Invocation(
                 EntityTable entities,
@@ -101,16 +98,10 @@ final class EntityInvoker<Command> {
             this.awaitsGroupCount = awaitsGroupCount;
             this.timesBefore = EntityEventHandler.timesOf(entity.record());
             this.times = timesBefore;
-            events.startCommand();
         }
 
         ActiveEntity<Command> entity() {
             return entity;
-        }
-
-        /** Recomputes the timers even if the command persists no event. */
-        void recomputeTimers() {
-            isChanged = true;
         }
 
         @Override
@@ -124,90 +115,98 @@ final class EntityInvoker<Command> {
         }
 
         @Override
-        public Effect<EntityEvent, EntityTable> fire(Command command, long[] newTimes) {
+        public Decision<EntityEvent, EntityTable> fire(Command command, long[] newTimes) {
             times = newTimes;
             return handle(command, ActivationHandler.Source.SELF);
         }
 
-        /** Returns the action that delivers the initial signals, unless they are delivered now or were before. */
-        Optional<Runnable> initialSignals() {
-            instance.behavior().setSequenceNr(lastSequenceNr());
-            return instance.initialSignals(entity.state(), leader == null ? 0 : leader.activations.term());
+        /** Returns {@code decision} with the delivery of the initial signals, unless they are delivered now or were before. */
+        <E, S> Decision<E, S> withInitialSignals(Supplier<Decision<E, S>> decision) {
+            instance.runner().setSequenceNr(entity.life().sequenceNr());
+            Optional<Runnable> signals =
+                    instance.initialSignals(entity.state(), leader == null ? 0 : leader.activations.term());
+            return signals.isEmpty()
+                    ? decision.get()
+                    : decision.get().withFirstStep(new Step.Callback(signals.get(), true));
         }
 
-        Effect<EntityEvent, EntityTable> handle(Command command, ActivationHandler.Source source) {
-            if (leader == null) {
-                return runHandler(command);
-            }
-            return command instanceof KeyedCall call
-                    ? leader.complete(entities, instance, call.command(), source, call.apply(this::runHandler))
-                    : leader.complete(entities, instance, command, source, runHandler(command));
+        /** @param received a command, or a {@link KeyedCall} */
+        Decision<EntityEvent, EntityTable> handle(Object received, ActivationHandler.Source source) {
+            KeyedCall call = received instanceof KeyedCall keyed ? keyed : null;
+            Object message = call == null ? received : call.message();
+            Decision<AppliedEvent<Object>, Object> own = call != null && call.repeat() != null
+                    ? Decision.of(entity.state(), call.repeat())
+                    : withInitialSignals(() -> runHandler(message));
+            // Before the events are recorded, because a deletion removes the entity from the cache.
+            Activation<Command> activation =
+                    leader == null ? null : leader.activationFor(entities, instance, message, source, own);
+            Decision<EntityEvent, EntityTable> decision =
+                    record(own, !own.events().isEmpty() || times != timesBefore);
+            return leader == null || activation == null
+                    ? decision
+                    : leader.complete(activation, call == null ? message : call.command(), source, decision);
         }
 
         @SuppressWarnings("unchecked") // Its references accept only commands.
-        private Effect<EntityEvent, EntityTable> runHandler(Object message) {
+        private Decision<AppliedEvent<Object>, Object> runHandler(Object message) {
             Command command = (Command) message;
-            Optional<Runnable> signals = initialSignals();
             if (leader != null) {
                 instance.actor().onMessage(command);
             }
-            return instance.behavior().handle(entity.state(), command, this, signals);
+            return instance.runner().handle(entity.life(), command, defaultPersistenceId(), this::readBack);
         }
 
-        @Override
-        public long lastSequenceNr() {
-            EntityRecord record = entity.record();
-            return record == null ? 0 : record.sequenceNr();
+        /** Returns the persistence id that need not be stored with the events. */
+        String defaultPersistenceId() {
+            return instance.runner().isPersistentBehavior() ? key.persistenceIdOf(id) : "";
         }
 
-        @Override
-        public String defaultPersistenceId() {
-            return instance.behavior().isPersistentBehavior() ? key.persistenceIdOf(id) : "";
+        /** Returns a new event as it will be read from the log. */
+        Object readBack(Object event) {
+            return roundTrips.asStored(event);
         }
 
-        @Override
-        public boolean isFinal(Object after) {
-            boolean isDeleted = instance.isDeleted(after);
-            if (isDeleted) { // An entity that is created again starts without timers.
-                timesBefore = EntityRecord.NO_TIMERS;
-                times = EntityRecord.NO_TIMERS;
+        /**
+         * Turns the decision of the entity into that of its group.
+         *
+         * @param updatesTimers whether to set the timers of the entity's new state
+         */
+        Decision<EntityEvent, EntityTable> record(Decision<AppliedEvent<Object>, Object> own, boolean updatesTimers) {
+            List<EntityEvent> logged = new ArrayList<>(own.events().size());
+            for (AppliedEvent<Object> applied : own.events()) {
+                logged.add(toLogged(applied));
             }
-            return isDeleted;
+            EntityTable after = logged.isEmpty() ? entities : events.record(entities, id, entity, own.events());
+            return own.withEvents(logged, after)
+                    .andEvents(updatesTimers ? timerEvents(own) : List.of(), events::speculate);
         }
 
-        @Override
-        public NumberedEvent asStored(NumberedEvent event) {
-            applied = event.withEvent(roundTrips.asStored(event.event()));
-            return applied;
-        }
-
-        @Override
-        public EntityEvent wrap(NumberedEvent event, Object before, Object after) {
+        private EntityEvent toLogged(AppliedEvent<Object> applied) {
             if (awaitsGroupCount) {
                 throw new IllegalStateException("The entities of " + key.name() + " are about to be spread over "
                         + groupCount.configured() + " groups. Retry the command through ClusterSharding.entityRefFor.");
             }
-            // A PersistentBehavior gets commands only in a group that has agreed on version 3.
-            boolean isNumbered = instance.behavior().isPersistentBehavior() || hasThirdVersion.getAsBoolean();
+            NumberedEvent event = applied.event();
             roundTrips.require(
                     List.of(event.event()),
-                    after == null ? null : instance.behavior().toSnapshot(after));
-            isChanged = true;
-            Happened happened = new Happened(id, isNumbered ? event : event.event());
-            events.propose(new EntityEventHandler.Transition(
-                    instance, happened, Objects.requireNonNull(applied), before, after));
-            return happened;
+                    applied.state() == null ? null : instance.runner().toSnapshot(applied.state()));
+            // A PersistentBehavior gets commands only in a group that has agreed on version 3.
+            boolean isNumbered = instance.runner().isPersistentBehavior() || hasThirdVersion.getAsBoolean();
+            return new Happened(id, isNumbered ? event : event.event());
         }
 
-        @Override
-        public Optional<EntityEvent> additionalEvent(@Nullable Object after) {
+        /** Returns the event that sets the timers of the state after {@code own}, if they change. A new life starts without timers. */
+        private List<EntityEvent> timerEvents(Decision<AppliedEvent<Object>, Object> own) {
             NestedBehaviorTimers<Command, Object> timers = instance.timers();
-            boolean isUnchanged = !isChanged && times == timesBefore;
-            if (timers == null || isUnchanged || after == null || instance.isDeleted(after)) {
-                return Optional.empty();
+            if (timers == null || own.state() == null || instance.runner().isDeleted(own.state())) {
+                return List.of();
             }
-            long[] next = timers.after(entity.state(), times, after, clock.getAsLong());
-            return Arrays.equals(next, timesBefore) ? Optional.empty() : Optional.of(EntityRecord.timersSet(id, next));
+            boolean isNewLife = own.events().stream().anyMatch(AppliedEvent::endsLife);
+            long[] next = timers.after(
+                    entity.state(), isNewLife ? EntityRecord.NO_TIMERS : times, own.state(), clock.getAsLong());
+            return Arrays.equals(next, isNewLife ? EntityRecord.NO_TIMERS : timesBefore)
+                    ? List.of()
+                    : List.of(EntityRecord.timersSet(id, next));
         }
     }
 }

@@ -33,16 +33,14 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.FailedEntities;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.machine.Barriers;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.EntityAddressing;
-import org.uitto.replicated.internal.machine.Lifecycle;
 import org.uitto.replicated.internal.machine.Mailboxes;
-import org.uitto.replicated.internal.machine.StateInspector;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.memory.HeapMonitor;
@@ -51,10 +49,7 @@ import org.uitto.replicated.internal.memory.HeapMonitor;
  * The state machine of a group that hosts all entities of a type, or those of some of its slices. It dispatches each command
  * and event to the entity concerned, whose handlers see only its own state.
  */
-final class EntityStateMachine<Command>
-        implements StateMachine<EntityCommand<Command>, EntityEvent, EntityTable>,
-                Lifecycle<EntityCommand<Command>, EntityTable>,
-                StateInspector<EntityTable> {
+final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Command>, EntityEvent, EntityTable> {
     private final EntityHost<Command> definition;
     private final StateMachineContext context;
     private final EntityTypeKey<Command> key;
@@ -103,8 +98,8 @@ final class EntityStateMachine<Command>
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(
                 context.system(), key, events, groupCount, context.clock(), context::hasThirdVersion);
-        this.timers = new EntityTimers<>(key, invoker::startForTimer, effects, context.clock());
-        this.importer = new EntityImporter<>(key, invoker, effects);
+        this.timers = new EntityTimers<>(key, invoker::startForTimer, events::speculate, context.clock());
+        this.importer = new EntityImporter<>(key, invoker, effects, events);
         this.splits = new SplitHandler(key, effects, setup.splits(), context::hasThirdVersion);
         this.rebuilds = setup.history() == null
                 ? null
@@ -131,26 +126,27 @@ final class EntityStateMachine<Command>
     }
 
     @Override
-    public Effect<EntityEvent, EntityTable> handle(EntityTable entities, EntityCommand<Command> command) {
+    public Decision<EntityEvent, EntityTable> handle(EntityTable entities, EntityCommand<Command> command) {
         splits.requireNotFenced(command, addressing());
-        Effect<EntityEvent, EntityTable> effect = dispatch(entities, command);
-        if (!context.hasThirdVersion()
-                && definition.thirdVersionReason.isPresent()
-                && !Inside.events(effect).isEmpty()) {
+        Decision<EntityEvent, EntityTable> own = dispatch(entities, command);
+        if (own.events().isEmpty()) {
+            return own;
+        } else if (!context.hasThirdVersion() && definition.thirdVersionReason.isPresent()) {
             throw new IllegalStateException("Entity type " + key.name() + " needs protocol version 3, because "
                     + definition.thirdVersionReason.get()
                     + ". Its group has an earlier version, so nothing was persisted."
                     + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
         }
+        Decision<EntityEvent, EntityTable> decision =
+                own.withGrowth(() -> EntityGrowth.of(key, codec, entities, own.events(), own.state()));
         // The next command may start an activation, which must not act on an uncommitted deletion or import.
-        boolean replacesState = activatedBy(command) == null
-                && !Inside.events(effect).isEmpty()
-                && addressing().addresseeOf(command) != null;
-        return replacesState && !Barriers.isIn(effect) ? Barriers.add(effect, after -> {}) : effect;
+        boolean replacesState = activatedBy(command) == null && addressing().addresseeOf(command) != null;
+
+        return replacesState && !decision.hasBarrier() ? decision.withBarrier(() -> {}) : decision;
     }
 
     @Override
-    public Effect<EntityEvent, EntityTable> read(EntityTable entities, EntityCommand<Command> command) {
+    public Decision<EntityEvent, EntityTable> read(EntityTable entities, EntityCommand<Command> command) {
         splits.requireNotFenced(command, addressing());
         return command instanceof ShardingEnvelope<Command> envelope
                 ? invoker.startPassive(entities, counted(envelope))
@@ -166,19 +162,27 @@ final class EntityStateMachine<Command>
         return envelope.entityId();
     }
 
-    private Effect<EntityEvent, EntityTable> dispatch(EntityTable entities, EntityCommand<Command> command) {
+    private Decision<EntityEvent, EntityTable> dispatch(EntityTable entities, EntityCommand<Command> command) {
         if (command instanceof ShardingEnvelope<Command> envelope) {
             if (envelope.message() instanceof StartEntity) {
-                return leader == null ? effects.none() : leader.start(entities, counted(envelope));
+                return leader == null ? Decision.none(entities) : leader.start(entities, counted(envelope));
             }
             return invoker.start(entities, counted(envelope))
                     .handle(envelope.message(), ActivationHandler.Source.CLIENT);
         } else if (command instanceof ActivationCommand<Command> own) {
             return Objects.requireNonNull(leader).handle(entities, own);
-        } else if (command instanceof Ring<Command> fired) {
-            return fired.entityId().equals(GroupCount.TIMER_ID)
-                    ? groupCount.onTimer(entities)
-                    : timers.onTimer(entities, fired);
+        } else if (command instanceof Ring<Command> fired && !fired.entityId().equals(GroupCount.TIMER_ID)) {
+            return timers.onTimer(entities, fired);
+        } else if (command instanceof Import<Command> batch) {
+            return importer.onImport(entities, batch, context.hasThirdVersion());
+        }
+        return events.decide(entities, hostEffect(entities, command));
+    }
+
+    /** Returns the effect of a command that calls no handler of an active entity. */
+    private Effect<EntityEvent, EntityTable> hostEffect(EntityTable entities, EntityCommand<Command> command) {
+        if (command instanceof Ring) {
+            return groupCount.onTimer(entities);
         } else if (command instanceof Delete<Command> delete) {
             String id = delete.entityId();
             boolean exists = entities.findOwned(key, id) != null;
@@ -193,8 +197,6 @@ final class EntityStateMachine<Command>
         } else if (command instanceof GetGroups<Command> query) {
             splits.requireInitialLayout(entities);
             return groupCount.onQuery(entities, query);
-        } else if (command instanceof Import<Command> batch) {
-            return importer.onImport(entities, batch, context.hasThirdVersion());
         } else if (command instanceof ForgetImport<Command> forget) {
             entities.findOwned(key, forget.entityId()); // Rejects an entity of another group.
             return importer.onForget(forget);
@@ -223,25 +225,17 @@ final class EntityStateMachine<Command>
                 : effects.reply(erase.replyTo(), false);
     }
 
-    @Override
-    public EntityTable speculate(EntityTable entities, EntityEvent event) {
-        EntityTable after = events.speculate(entities, event);
-        store.onProposed(event.entityId());
-        if (rebuilds != null) {
-            rebuilds.onProposed(event, after);
-        }
-        return after;
+    /** Applies an event for a test kit, and throws if its entity cannot. */
+    EntityTable speculate(EntityTable entities, EntityEvent event) {
+        return events.speculate(entities, event);
     }
 
     @Override
-    public boolean isRepair(Object command) {
-        return RebuildHandler.needs(command) || command instanceof EntityRecovery.Recover;
-    }
-
-    @Override
-    public boolean isAllowedInDispute(EntityTable entities, Object command) {
-        String id = activatedBy(command);
-        return isRepair(command) || (id != null && recovery != null && recovery.ignoresStoredState(entities, id));
+    public boolean isAllowedInDispute(EntityTable entities, Object command, boolean isRead) {
+        String id = isRead ? null : activatedBy(command);
+        return RebuildHandler.needs(command)
+                || command instanceof EntityRecovery.Recover
+                || (id != null && recovery != null && recovery.ignoresStoredState(entities, id));
     }
 
     @Override
@@ -297,22 +291,40 @@ final class EntityStateMachine<Command>
     }
 
     @Override
-    public Lifecycle<EntityCommand<Command>, EntityTable> lifecycle() {
-        return this;
-    }
-
-    @Override
-    public StateInspector<EntityTable> inspector() {
-        return this;
-    }
-
-    @Override
     public EntityAddressing addressing() {
         return EntityEnvelopes.INSTANCE;
     }
 
     @Override
-    public void signal(EntityTable entities, ReplicaSignal signal) {
+    @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.
+    public void onNotice(EntityTable entities, ReplicaNotice notice) {
+        if (notice instanceof ReplicaNotice.Proposed proposed) {
+            onProposed(entities, proposed.events());
+        } else if (notice instanceof ReplicaNotice.Signaled signaled) {
+            onSignal(entities, signaled.signal());
+        } else if (notice instanceof ReplicaNotice.Elected elected) {
+            mailboxes = (Mailboxes<EntityCommand<Command>>) elected.mailboxes();
+        } else if (notice instanceof ReplicaNotice.Stopped) {
+            onStopped(entities);
+        } else if (notice instanceof ReplicaNotice.Rejected rejected
+                && leader != null
+                && rejected.command() instanceof ActivationCommand<?> own) {
+            leader.onRejected((ActivationCommand<Command>) own, rejected.reason(), rejected.isTemporary());
+        }
+    }
+
+    private void onProposed(EntityTable after, List<?> proposed) {
+        for (Object each : proposed) {
+            if (each instanceof EntityEvent event) {
+                store.onProposed(event.entityId());
+                if (rebuilds != null) {
+                    rebuilds.onProposed(event, after);
+                }
+            }
+        }
+    }
+
+    private void onSignal(EntityTable entities, ReplicaSignal signal) {
         if (rebuilds != null && recovery != null) {
             rebuilds.onSignal(signal);
             recovery.repairIfDisputed(entities);
@@ -320,7 +332,7 @@ final class EntityStateMachine<Command>
         if (signal instanceof ReplicaSignal.LeadershipGained gained) {
             var activations =
                     new Activations<>(gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
-            onLeadership(new ActivationHandler<>(activations, definition, context, invoker));
+            onLeadership(new ActivationHandler<>(activations, definition, context, invoker, events));
             activations.resume(entities);
         } else if (signal instanceof ReplicaSignal.LeadershipLost) {
             onStopped(entities);
@@ -338,20 +350,7 @@ final class EntityStateMachine<Command>
         }
     }
 
-    @Override
-    public void onLeading(Mailboxes<EntityCommand<Command>> ofTerm) {
-        mailboxes = ofTerm;
-    }
-
-    @Override
-    public void onRejected(EntityCommand<Command> command, String reason, boolean isTemporary) {
-        if (leader != null && command instanceof ActivationCommand<Command> own) {
-            leader.onRejected(own, reason, isTemporary);
-        }
-    }
-
-    @Override
-    public void onStopped(EntityTable entities) {
+    private void onStopped(EntityTable entities) {
         if (leader != null) {
             leader.activations.end(entities);
         }
@@ -387,16 +386,6 @@ final class EntityStateMachine<Command>
     @Override
     public Iterator<Optional<EntityCommand<Command>>> timerCorrections(EntityTable entities) {
         return timers.corrections(entities);
-    }
-
-    @Override
-    public void requireRoundTrip(List<?> persisted, EntityTable after) {
-        // The invoker has checked the event and the state of the one entity.
-    }
-
-    @Override
-    public int growth(EntityTable before, List<?> persisted, EntityTable after) {
-        return EntityGrowth.of(key, codec, before, persisted, after);
     }
 
     @Override

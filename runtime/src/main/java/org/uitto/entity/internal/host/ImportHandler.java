@@ -5,18 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand.Import;
-import org.uitto.entity.EntityEvent;
-import org.uitto.entity.EntityEvent.Imported;
 import org.uitto.entity.ImportAnswer;
 import org.uitto.entity.ImportedState;
 import org.uitto.entity.OldEvent;
-import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.storage.EntityRecord;
-import org.uitto.entity.internal.storage.EntityRecordWithTimers;
 import org.uitto.entity.internal.storage.ImportOffset;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.NumberedEvent;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.behavior.Life;
 
 /**
  * Handles an {@link Import}: applies the imported events with the entity's event handler, and persists the import
@@ -26,7 +24,7 @@ final class ImportHandler {
     private ImportHandler() {}
 
     /** Thrown for an imported event that the entity cannot apply. */
-    private static final class RefusedException extends Exception {
+    static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1;
 
         RefusedException(String message, @Nullable Throwable cause) {
@@ -56,11 +54,11 @@ final class ImportHandler {
                 : accepted(offset.upTo());
     }
 
-    private static ImportAnswer accepted(long upTo) {
+    static ImportAnswer accepted(long upTo) {
         return new ImportAnswer(upTo, Optional.empty());
     }
 
-    private static ImportAnswer refused(long upTo, String refusal) {
+    static ImportAnswer refused(long upTo, String refusal) {
         return new ImportAnswer(upTo, Optional.of(refusal));
     }
 
@@ -76,63 +74,47 @@ final class ImportHandler {
     }
 
     /**
-     * Applies the next imported events to an entity.
+     * Applies the next imported events to an entity, and returns them.
      *
-     * @param events receives the events to replicate
      * @param allowsSnapshots whether the group has agreed on the protocol version that {@link ImportedState} needs
      */
-    static <Command> ImportAnswer apply(
-            Import<Command> command,
-            ActiveEntity<Command> entity,
-            NestedBehaviorAdapter.Host<Object, EntityEvent> whole,
-            List<EntityEvent> events,
-            boolean allowsSnapshots) {
-        List<EntityEvent> all = new ArrayList<>();
-        Object state = entity.state();
-        try {
-            for (OldEvent old : command.events()) {
-                for (Object sent : old.events()) {
-                    // An event of another serializer is sent in a wrapper, because Kryo writes the list.
-                    Object event = sent instanceof NumberedEvent wrapper ? wrapper.event() : sent;
-                    EntityInstance<?> instance = entity.instance();
-                    if (event instanceof ImportedState snapshot) {
-                        check(instance, snapshot.state(), allowsSnapshots);
-                    }
-                    Object before = whole.isFinal(state) ? instance.behavior().emptyState() : state;
-                    NumberedEvent stored = toStored(instance, event, old.number(), whole.defaultPersistenceId());
-                    state = applyEvent(instance, before, whole.asStored(stored));
-                    all.add(whole.wrap(stored, before, state));
+    static <Command> List<AppliedEvent<Object>> apply(
+            Import<Command> command, EntityInvoker<Command>.Invocation invocation, boolean allowsSnapshots)
+            throws RefusedException {
+        List<AppliedEvent<Object>> all = new ArrayList<>();
+        HandlerRunner<Command, Object, Object> runner =
+                invocation.entity().instance().runner();
+        Life<Object> life = invocation.entity().life();
+        for (OldEvent old : command.events()) {
+            for (Object sent : old.events()) {
+                // An event of another serializer is sent in a wrapper, because Kryo writes the list.
+                Object event = sent instanceof NumberedEvent wrapper ? wrapper.event() : sent;
+                if (event instanceof ImportedState snapshot) {
+                    check(runner, snapshot.state(), allowsSnapshots);
                 }
+                NumberedEvent stored = toStored(runner, event, old.number(), invocation.defaultPersistenceId());
+                AppliedEvent<Object> applied = applyEvent(runner, life, stored, invocation.readBack(stored.event()));
+                all.add(applied);
+                life = runner.lifeAfter(applied);
             }
-        } catch (RefusedException e) {
-            return refused(command.after(), String.valueOf(e.getMessage()));
         }
-        boolean exists = entity.record() != null || !all.isEmpty();
-        if (exists && (command.isLast() || entity.record() instanceof EntityRecordWithTimers)) {
-            whole.additionalEvent(state).ifPresent(all::add);
-        }
-        long upTo = command.after();
-        if (!command.events().isEmpty()) {
-            upTo = command.events().get(command.events().size() - 1).number();
-            all.add(new Imported(command.entityId(), command.source(), upTo));
-        }
-        events.addAll(all);
-        return accepted(upTo);
+        return all;
     }
 
     /** An imported durable state becomes an ordinary event, so that it appears in streams. */
-    private static NumberedEvent toStored(EntityInstance<?> instance, Object event, long number, String defaultId) {
+    private static NumberedEvent toStored(
+            HandlerRunner<?, Object, Object> runner, Object event, long number, String defaultId) {
         if (event instanceof ImportedState snapshot) {
-            return instance.behavior().isDurableState()
-                    ? instance.behavior().toStored(snapshot.state(), number, defaultId)
+            return runner.isDurableState()
+                    ? runner.toStored(snapshot.state(), number, defaultId)
                     : NumberedEvent.of(number, event);
         }
-        return instance.behavior().toStored(event, number, defaultId);
+        return runner.toStored(event, number, defaultId);
     }
 
-    private static void check(EntityInstance<?> instance, Object state, boolean allowsSnapshots)
+    private static void check(HandlerRunner<?, Object, Object> runner, Object state, boolean allowsSnapshots)
             throws RefusedException {
-        Class<?> expected = instance.behavior().stateClass();
+        Class<?> expected = runner.stateClass();
         if (!allowsSnapshots) {
             throw new RefusedException(
                     "This entity can only be imported with its snapshot, and importing one needs protocol version 3. Run `uitto upgrade --yes`, then import again.",
@@ -145,11 +127,12 @@ final class ImportHandler {
         }
     }
 
-    private static Object applyEvent(EntityInstance<?> instance, Object before, NumberedEvent event)
+    private static AppliedEvent<Object> applyEvent(
+            HandlerRunner<?, Object, Object> runner, Life<Object> life, NumberedEvent event, Object readBack)
             throws RefusedException {
         try {
-            Object next = instance.apply(before, event);
-            if (next != null || instance.behavior().isPersistentBehavior()) {
+            AppliedEvent<Object> next = runner.apply(life, event, stored -> readBack);
+            if (next.state() != null || runner.isPersistentBehavior()) {
                 return next;
             }
         } catch (Throwable thrown) {

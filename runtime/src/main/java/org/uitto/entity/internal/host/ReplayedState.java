@@ -6,6 +6,7 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.behavior.Life;
 import scala.collection.SeqOps;
 import scala.collection.immutable.Vector;
 import scala.collection.immutable.Vector$;
@@ -34,12 +35,14 @@ record ReplayedState(
 
     @Override
     public Object compute() {
-        var behavior = instances.get().behavior();
-        Object state = behavior.own(behavior.fromSnapshot(ActiveEntityCache.stateOf(base, codec)));
+        var runner = instances.get().runner();
+        Object state =
+                runner.own(new Life<>(runner.fromSnapshot(ActiveEntityCache.stateOf(base, codec)), base.sequenceNr()));
+        Life<Object> life = new Life<>(state, base.sequenceNr());
         for (NumberedEvent event : CollectionConverters.asJava(events)) {
-            state = behavior.apply(state, event);
+            life = runner.lifeAfter(runner.apply(life, event));
         }
-        return behavior.toSnapshot(state);
+        return runner.toSnapshot(life.state());
     }
 
     @Override

@@ -22,8 +22,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
-import org.uitto.replicated.internal.machine.Barriers;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 
@@ -129,7 +128,7 @@ public final class EntityRecovery<Command> {
             return false;
         }
         try {
-            new NestedBehaviorAdapter<>(rebuilds.behaviors.apply(id))
+            HandlerRunner.ofEntity(rebuilds.behaviors.apply(id))
                     .fromSnapshot(record.state(KryoCodec.get(context.system())));
             return true;
         } catch (Throwable e) {
@@ -186,7 +185,7 @@ public final class EntityRecovery<Command> {
             }
             case CHANGED, REMOVED -> {
                 remember(id, Phase.WRITING);
-                return Barriers.add(rebuilds.effects.persist(outcome.events()), after -> remember(id, Phase.RECOVERED));
+                return rebuilds.effects.persist(outcome.events()).thenRun(() -> remember(id, Phase.RECOVERED));
             }
             case UNAVAILABLE -> warn(id, outcome.reply().text() + ". Its commands wait");
             default -> remember(id, Phase.RECOVERED);

@@ -3,7 +3,6 @@ package org.uitto.entity.internal.rebuild;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.Deletable;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.ImportedState;
 import org.uitto.entity.internal.storage.EntityRecord;
@@ -12,12 +11,12 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
-import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.NestedBehaviorAdapter;
 import org.uitto.replicated.internal.events.EventReader.Persisted;
 
 /**
@@ -29,9 +28,7 @@ final class EntityReplay<Command> {
             "its history is incomplete: some of its events are not retained (uitto.events.keep)";
 
     private final KryoCodec codec;
-    private final NestedBehaviorAdapter<Command, Object, Object> behavior;
-    private final EventHandler<Object, Object> handler;
-    private final Deletable<Object> deletable;
+    private final HandlerRunner<Command, Object, Object> behavior;
 
     private Object state;
     private long sequenceNr;
@@ -46,9 +43,8 @@ final class EntityReplay<Command> {
     EntityReplay(ReplicatedBehavior<Command, ?, ?> created, KryoCodec codec) {
         var own = (ReplicatedBehavior<Command, Object, Object>) created;
         this.codec = codec;
-        this.behavior = new NestedBehaviorAdapter<>(own, MutableStateCopier.ofEntities(codec));
-        this.handler = Inside.eventHandler(own);
-        this.deletable = own instanceof Deletable ? (Deletable<Object>) own : any -> false;
+        this.behavior = HandlerRunner.ofEntity(own, MutableStateCopier.ofEntities(codec));
+
         this.state = behavior.emptyState();
     }
 
@@ -91,30 +87,21 @@ final class EntityReplay<Command> {
         sequenceNr = event.sequenceNr();
         if (refusal.isEmpty()) {
             try {
-                state = event.event() instanceof ImportedState imported ? imported.state() : stateAfter(event);
-                exists = state == null || !deletable.isDeleted(state);
+                AppliedEvent<Object> applied =
+                        behavior.apply(exists ? new Life<>(state, sequenceNr) : behavior.newLife(), event);
+                if (!behavior.isPersistentBehavior()) {
+                    Objects.requireNonNull(applied.state(), "it returned null");
+                }
+                // The first result may be a constant. Later events change a private copy in place.
+                state = applied.isInPlace() || applied.endsLife()
+                        ? applied.state()
+                        : behavior.own(behavior.lifeAfter(applied));
+                exists = !applied.endsLife();
             } catch (Throwable e) {
                 refusal = Optional.of("the event handler failed for event " + sequenceNr + ", a "
                         + event.event().getClass().getName() + ": " + ApplicationExceptionPolicy.contain(e));
             }
         }
-    }
-
-    private Object stateAfter(NumberedEvent event) throws KryoSerializationException {
-        Object after = exists ? state : emptyState();
-        behavior.setSequenceNr(sequenceNr);
-        for (Object each : behavior.eventsOf(event)) {
-            after = handler.apply(after, each);
-        }
-        return behavior.isPersistentBehavior() ? after : Objects.requireNonNull(after, "it returned null");
-    }
-
-    /** Returns a copy, because the empty state may be a mutable constant. */
-    private Object emptyState() throws KryoSerializationException {
-        Object empty = behavior.emptyState();
-        return empty == null
-                ? behavior.emptyState()
-                : behavior.fromSnapshot(codec.wake(codec.rest(behavior.toSnapshot(empty))));
     }
 
     /** Returns the number of the last event so far. */
@@ -135,9 +122,8 @@ final class EntityReplay<Command> {
 
     /** Returns the timer deadlines of the state. A timer that is among the {@code running} ones keeps its deadline. */
     long[] times(long[] running, long nowMillis) {
-        return behavior.timers()
-                .filter(timers -> exists && state != null)
-                .map(timers -> new NestedBehaviorTimers<>(timers).after(state, running, state, nowMillis))
-                .orElse(EntityRecord.NO_TIMERS);
+        return behavior.hasTimers() && exists && state != null
+                ? new NestedBehaviorTimers<>(behavior::timers).after(state, running, state, nowMillis)
+                : EntityRecord.NO_TIMERS;
     }
 }

@@ -33,10 +33,10 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.Decisions;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 
 /** Handles the {@link RebuildCommand}s of one group. Its replays belong to one leadership. Not thread-safe. */
@@ -167,9 +167,7 @@ public final class RebuildHandler<Command> {
     /** Returns the effect that lets a pending replay read the history, once the commands before it are committed. */
     Effect<EntityEvent, EntityTable> readWhenCommitted(String id, Consumer<CompletionStage<?>> onStarted) {
         ReplayJob<Command> job = Objects.requireNonNull(jobs.get(id));
-        return Inside.effect(
-                List.of(),
-                List.of(new PostCommitSideEffect.Run<>(state -> onStarted.accept(job.read(appliedIndex)), true)));
+        return Decisions.effectOf(new Step.Callback(() -> onStarted.accept(job.read(appliedIndex)), true));
     }
 
     /** Starts the replay of an entity, or finishes it if it is ready. An absent one is replayed too, because a faulty handler may have deleted it. */

@@ -1,7 +1,6 @@
 package org.uitto.entity.internal.timers;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,11 +21,9 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.EntityTimerDeadline;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers.Due;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.EffectFactory;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Fires the timers of entities on the leader, in the order of their deadlines. */
@@ -41,7 +38,7 @@ public final class EntityTimers<Command> {
 
     private final EntityTypeKey<Command> key;
     private final BiFunction<EntityTable, String, TimerOwner<Command>> activate;
-    private final EffectFactory<EntityEvent, EntityTable> effects;
+    private final BiFunction<EntityTable, EntityEvent, EntityTable> eventHandler;
     private final LongSupplier clock;
 
     /**
@@ -55,11 +52,11 @@ public final class EntityTimers<Command> {
     public EntityTimers(
             EntityTypeKey<Command> key,
             BiFunction<EntityTable, String, TimerOwner<Command>> activate,
-            EffectFactory<EntityEvent, EntityTable> effects,
+            BiFunction<EntityTable, EntityEvent, EntityTable> eventHandler,
             LongSupplier clock) {
         this.key = key;
         this.activate = activate;
-        this.effects = effects;
+        this.eventHandler = eventHandler;
         this.clock = clock;
     }
 
@@ -84,30 +81,27 @@ public final class EntityTimers<Command> {
                 .map(next -> next.map(timer -> new Ring<>(timer.entityId(), timer.atMillis()))));
     }
 
-    public Effect<EntityEvent, EntityTable> onTimer(EntityTable entities, Ring<Command> fired) {
+    public Decision<EntityEvent, EntityTable> onTimer(EntityTable entities, Ring<Command> fired) {
         String id = fired.entityId();
         EntityRecord record = entities.find(key.sliceOf(id), id);
         long now = clock.getAsLong();
         if (!(record instanceof EntityRecordWithTimers)) {
-            return effects.none();
+            return Decision.none(entities);
         }
         EntityTimerDeadline timer = EntityTimerDeadline.of(record.times(), id);
         if (timer.atMillis() != fired.atMillis()) {
-            return effects.none(); // The timer was rescheduled in the meantime.
+            return Decision.none(entities); // The timer was rescheduled in the meantime.
         } else if (timer.atMillis() > now) {
             return correctTimers(entities, record, id, now);
         }
         Long retryMillis = inFlight.putIfAbsent(timer, RETRY_MILLIS);
-        Effect<EntityEvent, EntityTable> effect = retryMillis == null
+        Decision<EntityEvent, EntityTable> decision = retryMillis == null
                 ? fire(entities, record, timer, now)
-                : set(id, postponed(record, timer, now + retryMillis));
-        // The first step, because a barrier must stay the last.
-        List<PostCommitSideEffect<EntityTable>> steps = new ArrayList<>(Inside.steps(effect));
-        steps.add(0, new PostCommitSideEffect.Run<>(after -> inFlight.remove(timer)));
-        return Inside.effect(Inside.events(effect), steps);
+                : set(entities, id, postponed(record, timer, now + retryMillis));
+        return decision.withFirstStep(new Step.Callback(() -> inFlight.remove(timer), false));
     }
 
-    private Effect<EntityEvent, EntityTable> fire(
+    private Decision<EntityEvent, EntityTable> fire(
             EntityTable entities, EntityRecord record, EntityTimerDeadline timer, long now) {
         String id = timer.entityId();
         long[] times = postponed(record, timer, now + RETRY_MILLIS);
@@ -116,11 +110,11 @@ public final class EntityTimers<Command> {
             Object state = entity.state();
             NestedBehaviorTimers<Command, Object> timers = entity.timers();
             if (timers == null) { // The timers were set by another version of the application.
-                return set(id, EntityRecord.NO_TIMERS);
+                return set(entities, id, EntityRecord.NO_TIMERS);
             }
             Optional<Due<Command>> due = timers.due(state, record.times(), timer.index(), now, leaderSinceMillis);
             if (due.isEmpty()) { // As above.
-                return set(id, timers.after(state, record.times(), state, now));
+                return set(entities, id, timers.after(state, record.times(), state, now));
             }
             times = postponed(record, timer, due.get().nextAtMillis());
             inFlight.put(timer, due.get().nextAtMillis() - now);
@@ -131,18 +125,18 @@ public final class EntityTimers<Command> {
                     key.name(),
                     id,
                     ApplicationExceptionPolicy.contain(e));
-            return set(id, times);
+            return set(entities, id, times);
         }
     }
 
     /** Brings forward the deadlines that were set by a clock that was ahead. */
-    private Effect<EntityEvent, EntityTable> correctTimers(
+    private Decision<EntityEvent, EntityTable> correctTimers(
             EntityTable entities, EntityRecord record, String id, long now) {
         TimerOwner<Command> entity = activate.apply(entities, id);
         NestedBehaviorTimers<Command, Object> timers = entity.timers();
         long[] times =
                 timers == null ? record.times() : timers.after(entity.state(), record.times(), entity.state(), now);
-        return Arrays.equals(times, record.times()) ? effects.none() : set(id, times);
+        return Arrays.equals(times, record.times()) ? Decision.none(entities) : set(entities, id, times);
     }
 
     /** Returns the deadlines of an entity with {@code timer} moved to {@code atMillis}. */
@@ -152,7 +146,8 @@ public final class EntityTimers<Command> {
         return times;
     }
 
-    private Effect<EntityEvent, EntityTable> set(String id, long[] times) {
-        return effects.persist(EntityRecord.timersSet(id, times));
+    private Decision<EntityEvent, EntityTable> set(EntityTable entities, String id, long[] times) {
+        return Decision.<EntityEvent, EntityTable>none(entities)
+                .andEvents(List.of(EntityRecord.timersSet(id, times)), eventHandler);
     }
 }

@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -27,6 +25,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.copy.TypeLayout;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 
 /**
@@ -52,20 +51,6 @@ public final class HeldReplies {
     };
 
     private record HeldMessage(ActorRef<Object> target, Object message) {}
-
-    /** The function of the step that delivers a message which a handler has sent. */
-    @SuppressWarnings("overloads") // Neither andThen is called.
-    private record Delivery<State>(HeldMessage held) implements Function<State, Object>, Consumer<State> {
-        @Override
-        public Object apply(State state) {
-            return held.message;
-        }
-
-        @Override
-        public void accept(State state) {
-            send(held.target, held.message);
-        }
-    }
 
     private static final class Outbox {
         final List<HeldMessage> held = new ArrayList<>();
@@ -189,12 +174,6 @@ public final class HeldReplies {
         return REF_FIELDS.get(value.getClass()).hasRefs;
     }
 
-    /** Returns whether the step delivers a held message, and so calls no application code. */
-    static boolean isHeldMessage(PostCommitSideEffect<?> step) {
-        return (step instanceof PostCommitSideEffect.Reply<?> reply && reply.message() instanceof Delivery)
-                || (step instanceof PostCommitSideEffect.Run<?> run && run.callback() instanceof Delivery);
-    }
-
     /**
      * A single message to a target is treated as its reply, and so is the first one to an ask. Several are all sent directly, which keeps their order
      * without a round trip to the proxy.
@@ -210,10 +189,10 @@ public final class HeldReplies {
         }
         List<PostCommitSideEffect<State>> steps = new ArrayList<>();
         for (HeldMessage each : held) {
-            steps.add(
+            steps.add(new PostCommitSideEffect.Constant<>(
                     counts.getOrDefault(each.target, 0) == 1 || ReplyTargets.isAsk(each.target)
-                            ? new PostCommitSideEffect.Reply<State>(each.target, new Delivery<>(each))
-                            : new PostCommitSideEffect.Run<State>(new Delivery<>(each)));
+                            ? new Step.Reply(each.target, each.message)
+                            : new Step.Tell(each.target, each.message)));
         }
         steps.addAll(own);
         return steps;

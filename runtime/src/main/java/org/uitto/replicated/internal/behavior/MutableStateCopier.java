@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.replicated.internal.copy.ChangeDetector;
@@ -182,6 +183,21 @@ public final class MutableStateCopier {
         return event == null || type.isImmutable()
                 ? event
                 : (Event) completed(event, new DeepCopy(event, type, Long.MAX_VALUE));
+    }
+
+    /**
+     * Returns a copy of a value that leaves a handler, which no later change of the handler's objects can reach. Parts that serialization
+     * would not preserve stay as they are, so that the round-trip check finds them.
+     */
+    @SuppressWarnings("unchecked")
+    <T> T freeze(T value, DeclaredType type) {
+        DeepCopy copy = new DeepCopy(value, type, Long.MAX_VALUE);
+        Object complete = completed(value, copy);
+        return (T)
+                (complete == copy.value()
+                                || ValueDiff.firstDifference(value, complete).isEmpty()
+                        ? complete
+                        : copy.value());
     }
 
     private Object completed(Object original, DeepCopy copy) {

@@ -1,10 +1,12 @@
 package org.uitto.replicated.internal.behavior;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.NoOpEventAdapter;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
@@ -13,16 +15,18 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.state.DurableStateBehavior;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Converts between the events and states of a {@link PersistentBehavior} and their stored forms. */
-final class StoredFormAdapter<Event, State> {
+public final class StoredFormAdapter<Event, State> {
     private final PersistentBehavior<?, Event, State> behavior;
     private final EventAdapter<Event, Object> events;
     private final SnapshotAdapter<State> snapshots;
 
     @SuppressWarnings("unchecked") // fromJournal gets what a version of toJournal has returned.
-    StoredFormAdapter(PersistentBehavior<?, Event, State> behavior) {
+    private StoredFormAdapter(PersistentBehavior<?, Event, State> behavior) {
         this.behavior = behavior;
         this.events = (EventAdapter<Event, Object>) behavior.eventAdapter();
         this.snapshots = behavior.snapshotAdapter();
@@ -75,5 +79,50 @@ final class StoredFormAdapter<Event, State> {
     @Nullable
     State fromSnapshot(Object stored) {
         return stored instanceof Done ? null : snapshots.fromJournal(stored);
+    }
+
+    /** Returns null unless {@code behavior} is a {@link PersistentBehavior}. */
+    static <Event, State> @Nullable StoredFormAdapter<Event, State> of(ReplicatedBehavior<?, Event, State> behavior) {
+        return behavior instanceof PersistentBehavior<?, Event, State> persistent
+                ? new StoredFormAdapter<>(persistent)
+                : null;
+    }
+
+    /**
+     * Returns instructions to make {@code behavior} serializable as a hosted behavior; empty if no problem was found.
+     */
+    public static Optional<String> missingClasses(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
+        StoredFormAdapter<?, ?> storedForm = of(behavior);
+        return storedForm != null && storedForm.hasAdapters()
+                ? Optional.empty() // The stored classes are not declared.
+                : BehaviorSerializabilityCheck.missingForHosted(system, behavior);
+    }
+
+    /** Returns whether {@code behavior} overrides {@code tagsFor}, has a tagger, or is a durable state behavior with a tag. */
+    public static boolean hasTags(ReplicatedBehavior<?, ?, ?> behavior) {
+        if (behavior instanceof DurableStateBehavior<?, ?> durable) {
+            return !durable.tag().isEmpty();
+        } else if (behavior instanceof Inside.OptionalTagger optional) {
+            return optional.hasTagger();
+        }
+        return behavior instanceof PersistentBehavior
+                && Arrays.stream(behavior.getClass().getMethods())
+                        .anyMatch(method -> method.getName().equals("tagsFor")
+                                && method.getDeclaringClass() != PersistentBehavior.class);
+    }
+
+    /**
+     * Returns {@code behavior}, which is about to start as a single replicated actor.
+     *
+     * @throws IllegalArgumentException if it has tags or adapters, which only a host supports
+     */
+    public static <B extends ReplicatedBehavior<?, ?, ?>> B requireStandalone(B behavior) {
+        StoredFormAdapter<?, ?> storedForm = of((ReplicatedBehavior<?, ?, ?>) behavior);
+        if (storedForm != null && (storedForm.hasAdapters() || hasTags(behavior))) {
+            throw new IllegalArgumentException(
+                    behavior.getClass().getName() + " has tags, an event adapter or a snapshot adapter, which a single"
+                            + " replicated actor does not support. Start it with ClusterSharding.init, as an entity with a fixed id.");
+        }
+        return behavior;
     }
 }

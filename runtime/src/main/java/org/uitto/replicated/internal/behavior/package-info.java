@@ -1,4 +1,4 @@
-/** Wrappers around a user's behavior: private copies of mutable state, held replies, and the hosting of entities. */
+/** The runner of an application's handlers, with its private copies of mutable state and its held replies. */
 @NullMarked
 package org.uitto.replicated.internal.behavior;
 

@@ -313,7 +313,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             repair.onNotComparable();
             return;
         }
-        Sample sample = new Sample(index, proposer, applied.checksum(sampleNumber));
+        Sample sample = new Sample(index, proposer, applied.version().checksum(sampleNumber));
         if (isComputing) {
             queued = sample;
         } else {

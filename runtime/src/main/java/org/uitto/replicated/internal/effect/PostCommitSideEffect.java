@@ -8,19 +8,10 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.RecipientRef;
 
-/** A side effect that runs once an effect is committed. */
+/** A part of an effect besides its events, as a handler states it. In a {@link Decision} it is a {@link Step} or a message. */
 public sealed interface PostCommitSideEffect<State> {
-    /**
-     * Runs {@code callback}.
-     *
-     * @param isRepeatable whether each leader may run it, so that it needs no log entry
-     */
-    record Run<State>(Consumer<State> callback, boolean isRepeatable) implements PostCommitSideEffect<State> {
-        /** Creates a step that runs at most once. */
-        public Run(Consumer<State> callback) {
-            this(callback, false);
-        }
-    }
+    /** Runs {@code callback} with the state after the events. */
+    record Run<State>(Consumer<State> callback) implements PostCommitSideEffect<State> {}
 
     /** Sends {@code replyTo} the reply that {@code message} computes from the state. */
     record Reply<State>(ActorRef<Object> replyTo, Function<State, Object> message)
@@ -63,22 +54,6 @@ public sealed interface PostCommitSideEffect<State> {
         }
     }
 
-    /** Keeps the command in its entity's stash. */
-    record Stash<State>() implements PostCommitSideEffect<State> {}
-
-    /** Makes the entity handle its stashed commands before any other. */
-    record UnstashAll<State>() implements PostCommitSideEffect<State> {}
-
-    /**
-     * Makes the next command of the same actor or entity wait until this effect is complete. Always the last step.
-     *
-     * @param onComplete runs then, with the state after the effect
-     */
-    record Barrier<State>(Consumer<State> onComplete) implements PostCommitSideEffect<State> {}
-
-    /** Stops the entity, or the replica of a single actor. */
-    record Stop<State>() implements PostCommitSideEffect<State> {}
-
-    /** Rejects the command, unless another step replies to it. */
-    record Unhandled<State>(String reason) implements PostCommitSideEffect<State> {}
+    /** A step that does not depend on the state. */
+    record Constant<State>(Step step) implements PostCommitSideEffect<State> {}
 }

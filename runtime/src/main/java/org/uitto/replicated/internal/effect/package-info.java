@@ -1,4 +1,4 @@
-/** The steps of an effect and the timers of a behavior, as plain values. */
+/** The parts of an effect, the decision that results from it, and the timers of a behavior, as plain values. */
 @NullMarked
 package org.uitto.replicated.internal.effect;
 

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyedCommand;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.KeyRows.Outcome;
 import org.uitto.replicated.internal.idempotency.KeyRows.Schedule;
 import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.machine.RowHost;
+import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.machine.RowsChanged.Change;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
@@ -52,68 +52,51 @@ final class KeyHandler {
         this.lifetimeMillis = context.system()
                 .settings()
                 .config()
-                .getDuration(IdempotentStateMachine.EXPIRY_SETTING)
+                .getDuration(GroupKeys.EXPIRY_SETTING)
                 .toMillis();
         this.codec = new ValueCodec(context.system());
         this.remover = new KeyRemover(context, mailboxes, Math.max(1, lifetimeMillis / SWEEPS_PER_LIFETIME));
     }
 
     /** The handling of one command. */
-    final class Call implements KeyedCall {
-        /** The changes that must be committed with the effect. */
-        final List<Change> changes = new ArrayList<>(2);
-
+    final class Call {
+        final KeyedCall keyed;
         private final Rows rows;
         private final RowKey row;
         private final String entityId;
-        private final KeyedCommand command;
-        private final Function<List<?>, Object> stateAfter;
+        private final @Nullable RecordingRef recorder;
         private final long nowMillis = context.clock().getAsLong();
 
-        /** @param stateAfter returns the argument of the reply function, given the events */
-        Call(Rows rows, int slice, String entityId, KeyedCommand command, Function<List<?>, Object> stateAfter) {
+        /** Looks up the key. Throws if the command cannot be answered, because the key has been used. */
+        Call(Rows rows, int slice, String entityId, KeyedCommand command) {
             this.rows = rows;
             this.row = KeyRows.keyOf(slice, entityId, command.key());
             this.entityId = entityId;
-            this.command = command;
-            this.stateAfter = stateAfter;
-        }
-
-        @Override
-        public KeyedCommand command() {
-            return command;
-        }
-
-        @Override
-        public <Event, State> Effect<Event, State> apply(Function<Object, Effect<Event, State>> handler) {
             byte[] stored = rows.get(row);
             Optional<ActorRef<Object>> replyTo = ReplyTargets.of(command);
-            if (stored != null && !KeyRemover.hasExpired(stored, nowMillis)) {
-                Outcome first = Outcome.of(stored);
-                if (first.fingerprint() != command.fingerprint()) {
-                    throw new ReplicationException.IdempotencyKeyReused(
-                            "This idempotency key was already used with a different command. Use a new key for each new command.");
-                }
-                return Inside.effect(
-                        List.of(),
-                        replyTo.map(ref -> this.<State>repeatReply(first, ref)).stream()
-                                .toList());
+            if (stored == null || KeyRemover.hasExpired(stored, nowMillis)) {
+                this.recorder = replyTo.map(RecordingRef::new).orElse(null);
+                this.keyed = new KeyedCall(
+                        command, recorder == null ? command.message() : recorder.insertInto(command.message()), null);
+                return;
             }
-            RecordingRef recorder = replyTo.map(RecordingRef::new).orElse(null);
-            Effect<Event, State> effect =
-                    handler.apply(recorder == null ? command.message() : recorder.insertInto(command.message()));
-            boolean isHandled = Inside.steps(effect).stream()
-                    .noneMatch(step -> step instanceof PostCommitSideEffect.Stash
-                            || step instanceof PostCommitSideEffect.Unhandled);
-            return isHandled ? record(effect, recorder) : effect;
+            Outcome first = Outcome.of(stored);
+            if (first.fingerprint() != command.fingerprint()) {
+                throw new ReplicationException.IdempotencyKeyReused(
+                        "This idempotency key was already used with a different command. Use a new key for each new command.");
+            }
+            this.recorder = null;
+            this.keyed = new KeyedCall(
+                    command,
+                    command.message(),
+                    replyTo.map(ref -> repeatReply(first, ref)).stream().toList());
         }
 
-        private <State> PostCommitSideEffect<State> repeatReply(Outcome first, ActorRef<Object> replyTo) {
+        private Step repeatReply(Outcome first, ActorRef<Object> replyTo) {
             CompletableFuture<Object> late = awaited.get(row);
             if (first.reply().length > 0) {
                 try {
-                    Object reply = codec.readSingle(ByteString.fromArrayUnsafe(first.reply()));
-                    return new PostCommitSideEffect.Reply<>(replyTo, state -> reply);
+                    return new Step.Reply(replyTo, codec.readSingle(ByteString.fromArrayUnsafe(first.reply())));
                 } catch (CodecException e) {
                     throw alreadyHandled("its reply cannot be deserialized: " + e.getMessage());
                 }
@@ -121,31 +104,33 @@ final class KeyHandler {
                 throw alreadyHandled(
                         "no reply was stored. Only a reply from thenReply is committed with the events; see docs/guide/idempotency.md.");
             }
-            return new PostCommitSideEffect.Run<>(state -> {
-                var unused = late.thenAccept(replyTo::tell);
-            });
+            return new Step.Callback(
+                    () -> {
+                        var unused = late.thenAccept(replyTo::tell);
+                    },
+                    false);
         }
 
-        @SuppressWarnings("unchecked") // The state of the machine that has returned the effect.
-        private <Event, State> Effect<Event, State> record(
-                Effect<Event, State> effect, @Nullable RecordingRef recorder) {
-            List<PostCommitSideEffect<State>> steps = new ArrayList<>(Inside.steps(effect));
+        /** Adds the row of the key to the decision of a first command. */
+        Decision<Object, Object> record(Decision<Object, Object> decision, RowHost host) {
+            List<Step> steps = new ArrayList<>(decision.steps());
             byte[] reply = NO_REPLY;
             for (int i = 0; recorder != null && reply.length == 0 && i < steps.size(); i++) {
-                if (steps.get(i) instanceof PostCommitSideEffect.Reply<State> step && recorder.isTargetOf(step)) {
-                    Object message = step.messageFor((State) stateAfter.apply(Inside.events(effect)));
-                    steps.set(i, new PostCommitSideEffect.Reply<>(recorder.original, state -> message));
-                    reply = serialize(message);
+                if (steps.get(i) instanceof Step.Reply step && recorder.isTargetOf(step)) {
+                    steps.set(i, new Step.Reply(recorder.original, step.message()));
+                    reply = serialize(step.message());
                 }
             }
-            Outcome outcome = new Outcome(nowMillis + lifetimeMillis, command.fingerprint(), reply);
+            Outcome outcome =
+                    new Outcome(nowMillis + lifetimeMillis, keyed.command().fingerprint(), reply);
+            List<Change> changes = new ArrayList<>(2);
             changes.add(new Change(row, outcome.toBytes()));
             remover.onAdded(rows, row.slice(), entityId, outcome.expiresAtMillis())
                     .ifPresent(changes::add);
             if (recorder != null && reply.length == 0) {
                 storeLater(entityId, row, outcome, recorder.firstMessage);
             }
-            return Inside.effect(Inside.events(effect), steps);
+            return new RowsChanged(changes).appendTo(decision.withSteps(steps), host);
         }
     }
 

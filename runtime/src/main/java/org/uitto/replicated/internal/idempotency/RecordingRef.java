@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.internal.adapter.ActorRefAdapter;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.behavior.HeldReplies;
 import org.uitto.replicated.internal.copy.TypeLayout;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Step;
 
 /** Replaces a reply-to reference, to observe a reply that a side effect or a later command sends. Equal to the original, and serialized like it. */
 @SuppressWarnings("ReferenceEquality") // Comparing references would register the path of an ask.
@@ -41,7 +41,7 @@ final class RecordingRef extends ActorRefAdapter<Object> {
         return layout.withParts(command, parts);
     }
 
-    boolean isTargetOf(PostCommitSideEffect.Reply<?> reply) {
+    boolean isTargetOf(Step.Reply reply) {
         return reply.replyTo() == this || original.equals(reply.replyTo());
     }
 }

@@ -1,31 +1,27 @@
 package org.uitto.replicated.internal.machine;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.log.Lineage;
-import org.uitto.replicated.CommandHandler;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Inside;
+import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.MemoryLimitAware;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ProtocolVersionAware;
-import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.behavior.DefensiveCopyBehavior;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
-import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.memory.GrowthCheck;
 
 /** The state machine of a single replicated actor. */
-final class ActorStateMachine<Command, Event, State>
-        implements StateMachine<Command, Event, State>, Lifecycle<Command, State>, StateInspector<State> {
+final class ActorStateMachine<Command, Event, State> implements StateMachine<Command, Event, State> {
     record Definition<Command, Event, State>(ReplicatedBehavior<Command, Event, State> behavior)
             implements StateMachineDefinition<Command, Event, State> {
         @Override
@@ -41,15 +37,11 @@ final class ActorStateMachine<Command, Event, State>
 
     private final ActorSystem<?> system;
     private final MutableStateCopier guard;
-    private final DefensiveCopyBehavior<Command, Event, State> behavior;
-    private final State emptyState;
-    private final EventHandler<State, Event> eventHandler;
-    private final SignalHandler<State> signalHandler;
-    private final CommandHandler<Command, Event, State> commandHandler;
+    private final ReplicatedBehavior<Command, Event, State> behavior;
+    private final HandlerRunner<Command, Event, State> runner;
     private final EventAndStateRoundTripCheck roundTrips;
     private final GrowthCheck growth;
     private final CodeChecksum code;
-    private final boolean isWrittenForPekko;
 
     private ActorStateMachine(ReplicatedBehavior<Command, Event, State> own, StateMachineContext context) {
         if (own instanceof ProtocolVersionAware aware) {
@@ -59,14 +51,12 @@ final class ActorStateMachine<Command, Event, State>
             aware.useMemoryLimit(context.isMemoryFull());
         }
         this.system = context.system();
-        this.isWrittenForPekko = own instanceof PersistentBehavior;
+
         this.guard = context.changes() == null ? MutableStateCopier.sampling(system) : MutableStateCopier.exact(system);
         guard.reportTo(context.changes());
-        this.behavior = DefensiveCopyBehavior.of(own, guard);
-        this.emptyState = Inside.emptyState(behavior);
-        this.eventHandler = Inside.eventHandler(behavior);
-        this.signalHandler = Inside.signalHandler(behavior);
-        this.commandHandler = Inside.commandHandler(behavior);
+        this.behavior = own;
+        this.runner = HandlerRunner.ofActor(own, guard, false);
+        State emptyState = runner.emptyState();
         this.roundTrips = new EventAndStateRoundTripCheck(system, false, context.clock());
         this.growth = new GrowthCheck(own, system);
         this.code = new CodeChecksum(
@@ -75,7 +65,7 @@ final class ActorStateMachine<Command, Event, State>
 
     @Override
     public State emptyState() {
-        return emptyState;
+        return runner.emptyState();
     }
 
     @Override
@@ -84,32 +74,43 @@ final class ActorStateMachine<Command, Event, State>
     }
 
     @Override
-    public Effect<Event, State> handle(State state, Command command) {
-        Effect<Event, State> effect = read(state, command);
-        for (PostCommitSideEffect<State> step : Inside.steps(effect)) {
-            if (step instanceof PostCommitSideEffect.Stash || step instanceof PostCommitSideEffect.UnstashAll) {
-                throw new IllegalStateException(
-                        "A single replicated actor has no stash. Start it with ClusterSharding.init, as an entity with a fixed id.");
-            }
+    public Decision<Event, State> handle(State state, Command command) {
+        Decision<Event, State> decision = read(state, command);
+        if (decision.has(Step.Control.STASH) || decision.has(Step.Control.UNSTASH_ALL)) {
+            throw new IllegalStateException(
+                    "A single replicated actor has no stash. Start it with ClusterSharding.init, as an entity with a fixed id.");
         }
-        return isWrittenForPekko && Barriers.actsAfterCommit(effect, command)
-                ? Barriers.add(effect, after -> {})
-                : effect;
+        List<Event> events = decision.events();
+        State after = decision.state();
+        if (!events.isEmpty()) {
+            roundTrips.require(events, after);
+            decision = decision.withGrowth(() -> growth.growth(state, events, after));
+        }
+        return behavior instanceof PersistentBehavior && Decisions.actsAfterCommit(decision, command)
+                ? decision.withBarrier(() -> {})
+                : decision;
     }
 
     @Override
-    public Effect<Event, State> read(State state, Command command) {
-        return commandHandler.apply(state, command);
-    }
-
-    @Override
-    public State speculate(State state, Event event) {
-        return eventHandler.apply(state, roundTrips.asStored(event));
+    @SuppressWarnings("unchecked") // Without adapters, the stored form of an event is the event.
+    public Decision<Event, State> read(State state, Command command) {
+        Decision<AppliedEvent<State>, State> own =
+                runner.handle(new Life<>(state, 0), command, "", roundTrips::asStored);
+        List<Event> events = new ArrayList<>(own.events().size());
+        for (AppliedEvent<State> applied : own.events()) {
+            Object event = applied.event().event();
+            if (applied.state() == null) { // A null state could be written to a snapshot, but not read back.
+                throw new IllegalStateException("The event handler returned null for "
+                        + event.getClass().getName() + "; the state after an event must not be null");
+            }
+            events.add((Event) event);
+        }
+        return own.withEvents(events, own.state());
     }
 
     @Override
     public State apply(State state, List<Event> events) {
-        return behavior.applyAll(state, events);
+        return runner.applyAll(state, events);
     }
 
     @Override
@@ -129,43 +130,22 @@ final class ActorStateMachine<Command, Event, State>
     }
 
     @Override
-    public Lifecycle<Command, State> lifecycle() {
-        return this;
-    }
-
-    @Override
-    public StateInspector<State> inspector() {
-        return this;
-    }
-
-    @Override
     public EntityAddressing addressing() {
         return EntityAddressing.NONE;
     }
 
     @Override
-    public void signal(State state, ReplicaSignal signal) {
-        Inside.signal(signalHandler, state, signal);
+    public void onNotice(State state, ReplicaNotice notice) {
+        if (notice instanceof ReplicaNotice.Signaled signaled) {
+            runner.signal(state, signaled.signal());
+        } else if (notice instanceof ReplicaNotice.LineageChanged changed && behavior instanceof LineageAware aware) {
+            aware.onLineage(changed.lineage());
+        }
     }
 
     @Override
     public Timers<Command> timers(State state) {
-        return Inside.timers(behavior, state);
-    }
-
-    @Override
-    public void onLineage(Lineage lineage) {
-        behavior.onLineage(lineage);
-    }
-
-    @Override
-    public void requireRoundTrip(List<?> events, State after) {
-        roundTrips.require(events, after);
-    }
-
-    @Override
-    public int growth(State before, List<?> events, State after) throws CodecException {
-        return growth.growth(before, events, after);
+        return runner.timers(state);
     }
 
     @Override

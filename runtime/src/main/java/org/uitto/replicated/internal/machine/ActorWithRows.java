@@ -17,6 +17,15 @@ public record ActorWithRows(@Nullable Object state, Rows rows) implements KryoSe
         return state instanceof ActorWithRows wrapped ? wrapped.state : state;
     }
 
+    /** Returns {@code own} with the rows of {@code before}, unless it holds its rows itself. */
+    @SuppressWarnings("ReferenceEquality")
+    public static Object rewrap(Object before, Object own) {
+        if (!(before instanceof ActorWithRows wrapped)) {
+            return own;
+        }
+        return wrapped.state == own ? before : new ActorWithRows(own, wrapped.rows);
+    }
+
     /** Layout: the rows, whether there is a state (1 byte), and the state with its class. */
     public static final class Serializer extends ImmutableSerializer<ActorWithRows> {
         @Override

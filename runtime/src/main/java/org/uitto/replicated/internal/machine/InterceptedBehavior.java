@@ -1,15 +1,22 @@
 package org.uitto.replicated.internal.machine;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.CommandHandler;
-import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.effect.Decision;
 
 /** Wraps a replicated behavior and intercepts every call that a replica makes of its handlers. For tests. */
 public final class InterceptedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
@@ -24,20 +31,26 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         this.interceptor = interceptor;
     }
 
-    /** Calls the handlers, and may inspect their arguments and results. */
+    /** Calls the state machine for each command, and may inspect its arguments and its decision. */
     public interface Interceptor<Command, Event, State> {
-        /** Calls {@code handler} with {@code command}. */
-        Effect<Event, State> command(State state, Command command, CommandHandler<Command, Event, State> handler);
-
-        /** Calls {@code handler} with {@code event}. */
-        default State event(State state, Event event, EventHandler<State, Event> handler) {
-            return handler.apply(state, event);
-        }
+        /** Calls {@code handler}, which decides {@code command}. */
+        Decision<Event, State> command(State state, Command command, Supplier<Decision<Event, State>> handler);
 
         /** Returns the listener for changes that handlers make to a state; null for none. */
         default MutableStateCopier.@Nullable Listener changes() {
             return null;
         }
+    }
+
+    /** Intercepts each event too. The leader applies its events a second time for that. */
+    public interface EventInterceptor<Command, Event, State> extends Interceptor<Command, Event, State> {
+        @Override
+        default Decision<Event, State> command(State state, Command command, Supplier<Decision<Event, State>> handler) {
+            return handler.get();
+        }
+
+        /** Calls {@code handler} with {@code event}. */
+        State event(State state, Event event, EventHandler<State, Event> handler);
     }
 
     @Override
@@ -89,37 +102,64 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         }
 
         @Override
-        public Effect<Event, State> handle(State state, Command command) {
-            return interceptor.command(state, command, machine::handle);
+        public Decision<Event, State> handle(State state, Command command) {
+            Decision<Event, State> decision = interceptor.command(state, command, () -> machine.handle(state, command));
+            return interceptor instanceof EventInterceptor ? withInterceptedEvents(state, decision) : decision;
+        }
+
+        /** Keeps the state of the decision, unless the interceptor changes an event or its result. */
+        @SuppressWarnings("ReferenceEquality") // An interceptor that only observes passes on the identical objects.
+        private Decision<Event, State> withInterceptedEvents(State before, Decision<Event, State> decision) {
+            State state = before;
+            boolean isChanged = false;
+            for (Event event : decision.events()) {
+                Set<State> results = Collections.newSetFromMap(new IdentityHashMap<>());
+                state = intercept(state, event, (given, applied) -> {
+                    State after = applyOne(given, applied);
+                    if (applied == event) {
+                        results.add(after);
+                    }
+                    return after;
+                });
+                isChanged |= !results.contains(state);
+            }
+            return isChanged ? decision.withEvents(decision.events(), state) : decision;
+        }
+
+        private State intercept(State state, Event event, EventHandler<State, Event> handler) {
+            return interceptor instanceof EventInterceptor<Command, Event, State> events
+                    ? events.event(state, event, handler)
+                    : handler.apply(state, event);
+        }
+
+        private State applyOne(State state, Event event) {
+            return requireNoFailure(machine.apply(state, List.of(event)));
+        }
+
+        private State requireNoFailure(State state) {
+            if (state != null && machine.checksum(state).isEmpty()) {
+                throw new IllegalStateException(failures(state).named().get(0).text());
+            }
+            return state;
         }
 
         @Override
-        public Effect<Event, State> read(State state, Command command) {
-            return interceptor.command(state, command, machine::read);
-        }
-
-        @Override
-        public State speculate(State state, Event event) {
-            return interceptor.event(state, event, machine::speculate);
+        public Decision<Event, State> read(State state, Command command) {
+            return interceptor.command(state, command, () -> machine.read(state, command));
         }
 
         @Override
         public State apply(State state, List<Event> events) {
             State after = state;
             for (Event event : events) {
-                after = speculate(after, event);
+                after = intercept(after, event, this::applyOne);
             }
             return after;
         }
 
         @Override
         public State restore(Object snapshot) {
-            State state = machine.restore(snapshot);
-            if (machine.checksum(state).isEmpty()) {
-                throw new IllegalStateException(
-                        inspector().failures(state).named().get(0).text());
-            }
-            return state;
+            return requireNoFailure(machine.restore(snapshot));
         }
 
         @Override
@@ -143,13 +183,28 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         }
 
         @Override
-        public Lifecycle<Command, State> lifecycle() {
-            return machine.lifecycle();
+        public void onNotice(State state, ReplicaNotice notice) {
+            machine.onNotice(state, notice);
         }
 
         @Override
-        public StateInspector<State> inspector() {
-            return machine.inspector();
+        public Timers<Command> timers(State state) {
+            return machine.timers(state);
+        }
+
+        @Override
+        public Iterator<Optional<Command>> timerCorrections(State state) {
+            return machine.timerCorrections(state);
+        }
+
+        @Override
+        public boolean isMemoryExhaustedBy(int count) {
+            return machine.isMemoryExhaustedBy(count);
+        }
+
+        @Override
+        public FailedEntities failures(State state) {
+            return machine.failures(state);
         }
 
         @Override
@@ -163,13 +218,8 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         }
 
         @Override
-        public boolean isRepair(Object command) {
-            return machine.isRepair(command);
-        }
-
-        @Override
-        public boolean isAllowedInDispute(State state, Object command) {
-            return machine.isAllowedInDispute(state, command);
+        public boolean isAllowedInDispute(State state, Object command, boolean isRead) {
+            return machine.isAllowedInDispute(state, command, isRead);
         }
 
         @Override

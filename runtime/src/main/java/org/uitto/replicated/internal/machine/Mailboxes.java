@@ -2,12 +2,11 @@ package org.uitto.replicated.internal.machine;
 
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.ActorRefFactory;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
- * The mailboxes of the entities on a leader, for one term. A command waits in its entity's mailbox while an earlier effect with
- * a {@link PostCommitSideEffect.Barrier} is not complete. Only {@link #execute} is thread-safe.
+ * The mailboxes of the entities on a leader, for one term. A command waits in its entity's mailbox while an earlier decision with
+ * a {@linkplain Decision#barrier barrier} is not complete. Only {@link #execute} is thread-safe.
  */
 public interface Mailboxes<Command> extends Executor {
     /** Runs {@code task} later on the replica's thread, even if the leadership has ended by then. */

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.RowKind;
@@ -32,6 +33,16 @@ public record RowsChanged(List<Change> changes, Impact impact, String erasureId)
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Change(RowKey key, byte @Nullable [] value) {}
+
+    /** Returns the state of a group after this event. */
+    public Object applyTo(Object state, RowHost host) {
+        return host.withRows(state, applyTo(host.rowsOf(state)));
+    }
+
+    /** Returns {@code decision} with this as its last event, unless it changes nothing. */
+    public Decision<Object, Object> appendTo(Decision<Object, Object> decision, RowHost host) {
+        return changes.isEmpty() ? decision : decision.andEvents(List.of(this), (state, event) -> applyTo(state, host));
+    }
 
     public Rows applyTo(Rows rows) {
         Rows after = rows;

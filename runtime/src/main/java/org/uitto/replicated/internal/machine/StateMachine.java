@@ -1,11 +1,15 @@
 package org.uitto.replicated.internal.machine;
 
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.replicated.Effect;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 
 /**
@@ -25,14 +29,11 @@ public interface StateMachine<Command, Event, State> {
      */
     Optional<CompletionStage<?>> load();
 
-    /** Decides the effect of a command on the leader, without running it. An exception rejects the command. */
-    Effect<Event, State> handle(State state, Command command);
+    /** Decides a command on the leader, and stores and sends nothing. An exception rejects the command. */
+    Decision<Event, State> handle(State state, Command command);
 
-    /** Like {@link #handle}, on any replica. Only the reply of the effect is used. */
-    Effect<Event, State> read(State state, Command command);
-
-    /** Returns the state after an event that is not in the log yet. An exception rejects its command. */
-    State speculate(State state, Event event);
+    /** Like {@link #handle}, on any replica. Only the reply of the decision is used. */
+    Decision<Event, State> read(State state, Command command);
 
     /**
      * Returns the state after events from the log, which must be the same on every replica. They can no longer be rejected, so an
@@ -49,13 +50,8 @@ public interface StateMachine<Command, Event, State> {
     /** Returns the means to compare {@code state} between replicas; empty if it is known to depend on this node's code. */
     Optional<Checksum> checksum(State state);
 
-    /** Returns whether a command or a read serves to end a dispute, in which the replicas' states differ and none has a majority. */
-    default boolean isRepair(Object command) {
-        return false;
-    }
-
-    /** Returns whether the leader handles {@code command} during a dispute. Called only then. */
-    default boolean isAllowedInDispute(State state, Object command) {
+    /** Returns whether a command or a read is served during a dispute, in which the replicas' states differ and none has a majority. */
+    default boolean isAllowedInDispute(State state, Object command, boolean isRead) {
         return false;
     }
 
@@ -64,9 +60,25 @@ public interface StateMachine<Command, Event, State> {
         return null;
     }
 
-    Lifecycle<Command, State> lifecycle();
+    void onNotice(State state, ReplicaNotice notice);
 
-    StateInspector<State> inspector();
+    /** Returns the timers that the leader runs in {@code state}. */
+    Timers<Command> timers(State state);
+
+    /** Returns the commands that correct the stored deadlines of timers, after the clock was found to have been ahead. An empty element asks for a pause. */
+    default Iterator<Optional<Command>> timerCorrections(State state) {
+        return Collections.emptyIterator();
+    }
+
+    /** Returns whether {@code count} versions of the state hold as much memory as they may. */
+    default boolean isMemoryExhaustedBy(int count) {
+        return false;
+    }
+
+    /** Returns the entities that this node's code cannot bring up to date. */
+    default FailedEntities failures(State state) {
+        return FailedEntities.NONE;
+    }
 
     EntityAddressing addressing();
 

@@ -14,7 +14,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 public record GrowthCheck(Object behavior, ActorSystem<?> system) {
 
     /** Returns the sign of the change in size that {@code events} cause from {@code before} to {@code after}; -1 if they are exempt. */
-    public int growth(@Nullable Object before, List<?> events, Object after) throws CodecException {
+    public int growth(@Nullable Object before, List<?> events, Object after) {
         if (behavior instanceof MemoryLimitAware || events.stream().allMatch(MemoryLimitExempt.class::isInstance)) {
             return -1;
         }
@@ -22,10 +22,14 @@ public record GrowthCheck(Object behavior, ActorSystem<?> system) {
         return sign.isPresent() ? sign.getAsInt() : Long.compare(serializedBytes(after), serializedBytes(before));
     }
 
-    private long serializedBytes(@Nullable Object state) throws CodecException {
+    private long serializedBytes(@Nullable Object state) {
         AtomicLong bytes = new AtomicLong();
         if (state != null) {
-            new ValueCodec(system).writeChunked(state, true, chunk -> bytes.addAndGet(chunk.length()));
+            try {
+                new ValueCodec(system).writeChunked(state, true, chunk -> bytes.addAndGet(chunk.length()));
+            } catch (CodecException e) {
+                throw new IllegalStateException("Cannot serialize the state: " + e.getMessage(), e);
+            }
         }
         return bytes.get();
     }

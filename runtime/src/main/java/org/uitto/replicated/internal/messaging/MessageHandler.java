@@ -3,13 +3,11 @@ package org.uitto.replicated.internal.messaging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
@@ -18,10 +16,11 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactories;
 import org.uitto.replicated.EffectFactory;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.Decisions;
 import org.uitto.replicated.internal.machine.RowHost;
 import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracing;
@@ -161,7 +160,7 @@ final class MessageHandler {
     }
 
     private static Effect<Object, Object> refusal(String reason) {
-        return Inside.effect(List.of(), List.of(new PostCommitSideEffect.Unhandled<>(reason)));
+        return Decisions.effectOf(new Step.Unhandled(reason));
     }
 
     private String upgradeAdvice() {
@@ -169,12 +168,11 @@ final class MessageHandler {
                 + ". Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.";
     }
 
-    /** Passes the next message to {@code handler}. The entry with its events also removes it from the inbox. */
-    Effect<Object, Object> onNext(
-            MessageTable table, InboxDispatcher.Next next, Function<Object, Effect<Object, Object>> handler) {
+    /** Removes the next message from the inbox, and returns it; null if none is due. */
+    GroupMessages.@Nullable Received take(MessageTable table, InboxDispatcher.Next next) {
         InboxDispatcher.Attempt attempt = dispatcher.take(table, next);
         if (attempt == null) {
-            return effects.none();
+            return null;
         }
         byte[] bytes = Objects.requireNonNull(table.remove(table.key(MessageTable.INBOX, attempt.number)));
         Message message = Message.ofBytes(bytes);
@@ -185,13 +183,8 @@ final class MessageHandler {
                     .tracer()
                     .handled(location, message.trace().getBytes(UTF_8)));
         }
-        Effect<Object, Object> effect = handler.apply(host.commandFor(next.entityId(), decode(message)));
-        for (PostCommitSideEffect<Object> step : Inside.steps(effect)) {
-            if (step instanceof PostCommitSideEffect.Unhandled<Object> unhandled) {
-                throw new IllegalStateException(unhandled.reason());
-            }
-        }
-        return withStashChanges(table, effect, message.withNumber(attempt.number));
+        return new GroupMessages.Received(
+                host.commandFor(next.entityId(), decode(message)), table, message.withNumber(attempt.number));
     }
 
     private Object decode(Message message) {
@@ -202,39 +195,27 @@ final class MessageHandler {
         }
     }
 
-    /** @param handled the message that has caused {@code effect}, if any */
-    Effect<Object, Object> withStashChanges(
-            MessageTable table, Effect<Object, Object> effect, @Nullable Message handled) {
+    /**
+     * Follows what {@code events} do to stashes, and returns the further events that this needs.
+     *
+     * @param handled the message that has caused them, if any
+     */
+    List<Object> followStashes(MessageTable table, List<Object> events, @Nullable Message handled) {
         StashedMessages stashed = new StashedMessages(table, dispatcher, handled);
-        for (Object event : Inside.events(effect)) {
+        for (Object event : events) {
             host.report(event, stashed);
         }
-        List<Object> removals = stashed.returnDropped(host);
-        return removals.isEmpty()
-                ? effect
-                : Inside.effect(
-                        Stream.concat(removals.stream(), Inside.events(effect).stream())
-                                .toList(),
-                        Inside.steps(effect));
+        return stashed.returnDropped(host);
     }
 
-    /** Adds the messages of {@code effect} to the outbox, and returns it without them. */
-    Effect<Object, Object> send(
-            MessageTable table, String senderId, Effect<Object, Object> effect, boolean isInternal) {
+    /** Adds {@code messages} to the outbox. */
+    void send(MessageTable table, String senderId, List<PostCommitSideEffect.Send<?>> messages, boolean isInternal) {
         if (!context.machine.hasFourthVersion()) {
             throw new IllegalStateException(upgradeAdvice());
         }
         requireSpace(table, isInternal ? INTERNAL_HEADROOM : 1);
         Message.Party sender = new Message.Party(context.name, senderId, host.sliceOf(senderId));
-        List<PostCommitSideEffect<Object>> others = new ArrayList<>(2);
-        for (PostCommitSideEffect<Object> step : Inside.steps(effect)) {
-            if (step instanceof PostCommitSideEffect.Send<Object> send) {
-                add(table, sender, send);
-            } else {
-                others.add(step);
-            }
-        }
-        return Inside.effect(Inside.events(effect), others);
+        messages.forEach(send -> add(table, sender, send));
     }
 
     private void requireSpace(MessageTable table, int factor) {
@@ -248,7 +229,7 @@ final class MessageHandler {
         }
     }
 
-    private void add(MessageTable table, Message.Party sender, PostCommitSideEffect.Send<Object> send) {
+    private void add(MessageTable table, Message.Party sender, PostCommitSideEffect.Send<?> send) {
         Message.Party receiver = new Message.Party(send.group(), send.entityId(), send.slice());
         if (relay.isBlocked(receiver)) {
             throw new ReplicationException.OutboxFull(

@@ -12,7 +12,7 @@ final class MessagingContext {
     /** A step of the leader that reads the latest rows, and may change them. */
     record Task(Consumer<MessageTable> action) implements EntityAddressing.Addressed {}
 
-    final MessagingStateMachine.Setup setup;
+    final GroupMessages.Setup setup;
     final StateMachineContext machine;
     final Mailboxes<Object> mailboxes;
     final MessageSettings settings;
@@ -24,7 +24,7 @@ final class MessagingContext {
     private boolean hasEnded;
 
     MessagingContext(
-            MessagingStateMachine.Setup setup,
+            GroupMessages.Setup setup,
             StateMachineContext machine,
             Mailboxes<Object> mailboxes,
             long term,

@@ -44,7 +44,7 @@ final class ClockCorrection<Command, State> {
                             replica.setup.consistencyCheck().group(),
                             setbackMillis,
                             replica.setup.self());
-            remaining = replica.machine.lifecycle().timerCorrections(leadership.speculativeState());
+            remaining = replica.machine.timerCorrections(leadership.speculativeState());
             continueLater();
         }
     }

@@ -10,6 +10,7 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -86,7 +87,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         leading.lastIndexOfEarlierTerms = gained.lastIndexOfEarlierTerms();
         replica.leader.onLeaderChanged(term, Optional.of(replica.setup.self()));
         replica.updateLineage();
-        replica.machine.lifecycle().onLeading(leading.leadership.mailboxes());
+        replica.machine.onNotice(replica.applied.state(), new ReplicaNotice.Elected(leading.leadership.mailboxes()));
         replica.signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         replica.comparison.leadershipGained(term);
         replica.repair.onLeadershipChanged(true);
@@ -150,7 +151,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     /** The timers of entities must end even if the replica is stopped from outside. */
     @Override
     void onPostStop() {
-        replica.machine.lifecycle().onStopped(replica.applied.state());
+        replica.machine.onNotice(replica.applied.state(), new ReplicaNotice.Stopped());
         super.onPostStop();
     }
 

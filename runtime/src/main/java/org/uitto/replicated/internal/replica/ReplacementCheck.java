@@ -27,7 +27,7 @@ final class ReplacementCheck<State> {
     CompletionStage<?> start() {
         index = replica.applied.index();
         sampleNumber = replica.comparison.sampleNumber();
-        replaced = replica.applied.sample(sampleNumber);
+        replaced = replica.applied.version().sample(sampleNumber);
         return replaced.handle((sample, failure) -> true);
     }
 
@@ -40,7 +40,7 @@ final class ReplacementCheck<State> {
         replaced = null;
         if (replica.applied.index() == index) {
             before.thenAcceptBothAsync(
-                    replica.applied.sample(sampleNumber),
+                    replica.applied.version().sample(sampleNumber),
                     this::compare,
                     system.dispatchers().lookup(DispatcherSelector.blocking()));
         }

@@ -18,12 +18,13 @@ import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.divergence.SnapshotExchange;
 import org.uitto.replicated.internal.divergence.StateComparison;
 import org.uitto.replicated.internal.divergence.StateRepair;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
-import org.uitto.replicated.internal.messaging.MessagingStateMachine;
+import org.uitto.replicated.internal.messaging.GroupMessages;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -98,7 +99,7 @@ final class ReplicaContext<Command, Event, State> {
 
         this.memory = new GroupMemoryLimit(
                 self, actor, scheduler, this::leaderContact, peers.network(), setup.version()::get);
-        this.machine = MessagingStateMachine.create(
+        this.machine = RowStateMachine.create(
                 definition,
                 new StateMachineContext(
                         system,
@@ -108,7 +109,7 @@ final class ReplicaContext<Command, Event, State> {
                         this::isStateTrusted,
                         this::isDisputed,
                         null),
-                new MessagingStateMachine.Setup(peers.group(), self, setup.proxies()));
+                new GroupMessages.Setup(peers.group(), self, setup.proxies()));
         StateStore<State> store = machine.store();
         if (store != null) {
             store.start(new StateStore.Setup(
@@ -123,8 +124,8 @@ final class ReplicaContext<Command, Event, State> {
         this.codec = new ValueCodec(system);
         this.applied = new CommittedState<>(machine, codec, this::logOmission);
         applied.checkRoomWith(memory::requireRoom);
-        this.timers = new RunningTimers<>(machine.lifecycle()::timers, scheduler, setup.clock(), actor.getLog());
-        this.signals = new SignalDispatcher<>(machine.lifecycle(), timers, applied, actor.getLog());
+        this.timers = new RunningTimers<>(machine::timers, scheduler, setup.clock(), actor.getLog());
+        this.signals = new SignalDispatcher<>(machine, timers, applied, actor.getLog());
         this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
 
         ActorRef<StateMachineNotification> fromRaft =
@@ -170,7 +171,8 @@ final class ReplicaContext<Command, Event, State> {
                 limits,
                 setup.clock(),
                 overloaded,
-                command -> machine.isRepair(command) ? Optional.empty() : repair.dispute());
+                command ->
+                        repair.dispute().filter(reason -> !machine.isAllowedInDispute(applied.state(), command, true)));
         ActorRef<ReplicaInput> replica = actor.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> replica.tell(new ChunkingEnabled()));
         memory.start();
@@ -225,7 +227,7 @@ final class ReplicaContext<Command, Event, State> {
 
     private void passLineageToBehavior(Lineage latest) {
         try {
-            machine.lifecycle().onLineage(latest);
+            machine.onNotice(applied.state(), new ReplicaNotice.LineageChanged(latest));
         } catch (Throwable e) {
             actor.getLog().error("The onLineage method of the behavior failed", ApplicationExceptionPolicy.contain(e));
         }

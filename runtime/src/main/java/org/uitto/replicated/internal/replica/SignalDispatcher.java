@@ -5,7 +5,8 @@ import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.LogPosition;
 import org.uitto.replicated.ReplicaSignal;
-import org.uitto.replicated.internal.machine.Lifecycle;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
+import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.state.CommittedState;
 
 /**
@@ -13,7 +14,7 @@ import org.uitto.replicated.internal.state.CommittedState;
  * {@code LeadershipGained} are delayed until the entries that they vouch for are applied. Not thread-safe.
  */
 final class SignalDispatcher<State> {
-    private final Lifecycle<?, State> lifecycle;
+    private final StateMachine<?, ?, State> machine;
     private final RunningTimers<?, State> timers;
     private final CommittedState<?, State> applied;
     private final Logger log;
@@ -32,11 +33,11 @@ final class SignalDispatcher<State> {
      * @param applied holds the committed state
      */
     SignalDispatcher(
-            Lifecycle<?, State> lifecycle,
+            StateMachine<?, ?, State> machine,
             RunningTimers<?, State> timers,
             CommittedState<?, State> applied,
             Logger log) {
-        this.lifecycle = lifecycle;
+        this.machine = machine;
         this.timers = timers;
         this.applied = applied;
         this.log = log;
@@ -103,7 +104,7 @@ final class SignalDispatcher<State> {
 
     private void deliver(ReplicaSignal signal) {
         try {
-            lifecycle.signal(applied.state(), signal);
+            machine.onNotice(applied.state(), new ReplicaNotice.Signaled(signal));
         } catch (Throwable e) {
             log.error("The handler of signal {} failed", signal, ApplicationExceptionPolicy.contain(e));
         }

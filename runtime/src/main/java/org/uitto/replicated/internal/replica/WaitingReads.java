@@ -8,19 +8,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.replicated.CommandHandler;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -50,7 +48,7 @@ final class WaitingReads<Command, Event, State> {
     private record Due(ReadBatch batch, List<?> commands) {}
 
     private final CommittedState<Event, State> applied;
-    private final CommandHandler<Command, Event, State> commandHandler;
+    private final BiFunction<State, Command, Decision<Event, State>> commandHandler;
     private final ValueCodec codec;
     private final ReplicaSettings settings;
     private final EventAndReplySizeLimits limits;
@@ -72,7 +70,7 @@ final class WaitingReads<Command, Event, State> {
      */
     WaitingReads(
             CommittedState<Event, State> applied,
-            CommandHandler<Command, Event, State> commandHandler,
+            BiFunction<State, Command, Decision<Event, State>> commandHandler,
             ValueCodec codec,
             ReplicaSettings settings,
             EventAndReplySizeLimits limits,
@@ -215,33 +213,26 @@ final class WaitingReads<Command, Event, State> {
             return rejected(batch, number, reason.get());
         }
         try {
-            Effect<Event, State> effect = commandHandler.apply(applied.state(), (Command) command);
-            if (!Inside.events(effect).isEmpty()) {
+            Decision<Event, State> decision = commandHandler.apply(applied.state(), (Command) command);
+            if (!decision.events().isEmpty()) {
                 return rejected(
                         batch,
                         number,
                         command.getClass().getName()
                                 + " would change the state, so it cannot be used in a read. Send it with ask");
             }
-            return serve(batch, number, command, Inside.steps(effect));
+            Step.Reply reply = decision.replyTo(ReplyTargets.of(command).orElse(null));
+            return reply == null
+                    ? rejected(
+                            batch,
+                            number,
+                            command.getClass().getName() + " produces no reply, so it cannot be used in a read")
+                    : reply(batch, number, reply.message());
         } catch (SlicesMovedException e) {
             return e.rejection().toResult(number, batch.attempt());
         } catch (Throwable e) {
             return rejected(batch, number, "The read failed: " + ApplicationExceptionPolicy.describe(e));
         }
-    }
-
-    private CommandResult serve(ReadBatch batch, long number, Object command, List<PostCommitSideEffect<State>> steps)
-            throws CodecException {
-        Optional<ActorRef<Object>> replyTo = ReplyTargets.of(command);
-        for (PostCommitSideEffect<State> step : steps) {
-            if (step instanceof PostCommitSideEffect.Reply<State> reply
-                    && replyTo.filter(reply.replyTo()::equals).isPresent()) {
-                return reply(batch, number, reply.messageFor(applied.state()));
-            }
-        }
-        return rejected(
-                batch, number, command.getClass().getName() + " produces no reply, so it cannot be used in a read");
     }
 
     private CommandResult reply(ReadBatch batch, long number, Object message) throws CodecException {

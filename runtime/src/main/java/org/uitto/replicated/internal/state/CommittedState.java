@@ -1,26 +1,17 @@
 package org.uitto.replicated.internal.state;
 
 import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.log.EntryBatch;
-import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
@@ -28,7 +19,6 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.FailedEntities;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.SchemaHistory;
 import org.uitto.replicated.internal.codec.UnknownDataTracker;
@@ -39,14 +29,11 @@ import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
-import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
-import org.uitto.store.internal.snapshot.SnapshotFolders;
-import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
  * Applies committed entries to the state machine and the sessions of a replica. A snapshot contains both.
@@ -57,17 +44,11 @@ public final class CommittedState<Event, State> {
     private final StateMachine<?, Event, State> machine;
     private final EntityAddressing entities;
     private final ValueCodec codec;
-    private final Consumer<Omission> omissionListener;
-    private final Consumer<Omission> partSkipper = this::skipPart;
-    private final Input entry = new Input();
+    private final LogEventReader<Event, State> reader;
 
     /** Events that are deserialized but not applied yet. Empty between calls. */
     private final List<Event> pendingEvents = new ArrayList<>();
 
-    /** An event that is deserialized ahead of its turn, and the position after it in its entry. */
-    private record Decoded<Event>(Optional<Event> event, int endPosition) {}
-
-    private final Queue<Decoded<Event>> decoded = new ArrayDeque<>();
     private boolean isDiscarded;
 
     private Erasures erasures = Erasures.NONE;
@@ -77,12 +58,9 @@ public final class CommittedState<Event, State> {
     private Sessions sessions = new Sessions();
     private PerTermEventSchemas schemas = PerTermEventSchemas.NONE;
     private final SchemaHistory earlierSchemas = new SchemaHistory();
-    private UnknownDataTracker skipped = new UnknownDataTracker();
     private Lineage lineage = Lineage.UNKNOWN;
     private long index;
-    private long replayEndsAtIndex;
     private long releaseIndex;
-    private Optional<NodeId> leader = Optional.empty();
 
     /** Observes no-op entries, each after all preceding entries have been applied. */
     public interface NoOpObserver {
@@ -104,7 +82,7 @@ public final class CommittedState<Event, State> {
         this.entities = machine.addressing();
         this.state = machine.emptyState();
         this.codec = codec;
-        this.omissionListener = omissionListener;
+        this.reader = new LogEventReader<>(machine, codec, omissionListener);
     }
 
     /** Sets the observer of no-op entries. */
@@ -119,14 +97,14 @@ public final class CommittedState<Event, State> {
 
     /** Returns whether the entries that the log had at startup are still being applied. */
     public boolean isReplaying() {
-        return index <= replayEndsAtIndex;
+        return index <= reader.replayEndsAtIndex;
     }
 
     /** Releases the state, because it does not fit into memory or its store has failed. */
     public void discard() {
         state = machine.emptyState();
         isDiscarded = true;
-        decoded.clear();
+        reader.forgetDecoded();
         passToStore();
     }
 
@@ -148,47 +126,19 @@ public final class CommittedState<Event, State> {
     }
 
     public FailedEntities failedEntities() {
-        return machine.inspector().failures(state);
+        return machine.failures(state);
     }
 
     /** Returns whether the state can be compared with that of other replicas, which may run other code. */
     public boolean isComparable() {
         return !isDiscarded
-                && skipped.isEmpty()
+                && reader.skipped.isEmpty()
                 && (!hasState() || machine.checksum(state).isPresent());
     }
 
-    /** Returns the whole state; or, if that is on disk, the sample with this number. */
-    public CompletionStage<StateStore.Sample<State>> sample(int number) {
-        return diskStore()
-                .map(store -> store.sample(state, number))
-                .orElseGet(() -> CompletableFuture.completedFuture(new StateStore.Sample<>(state, true)));
-    }
-
-    /** Prepares a task for another thread that computes the checksum of the sessions and the state, which must be comparable and non-null. */
-    public CompletionStage<Supplier<StateChecksum>> checksum(int sampleNumber) {
-        byte[] sessionBytes = sessionBytes();
-        return sample(sampleNumber).thenApply(sample -> {
-            Optional<StateMachine.Checksum> checksum = machine.checksum(sample.state());
-            return () -> {
-                try {
-                    StateChecksum sum = checksum.isEmpty()
-                            ? new StateChecksum("", "unreadable")
-                            : checksum.get().compute(sessionBytes);
-                    return sample.isComplete() ? sum : new StateChecksum(sum.checksum(), sum.schema() + "-sample");
-                } catch (KryoSerializationException e) {
-                    throw new CompletionException(e);
-                }
-            };
-        });
-    }
-
-    /** Returns what the digest in a status covers. */
-    CompletionStage<SnapshotCodec.Content> sampledContent() {
-        byte[] sessionBytes = sessionBytes();
-        return sample(0)
-                .thenApply(sample -> new SnapshotCodec.Content(
-                        sessionBytes, machine.snapshot(sample.state()).orElseThrow()));
+    /** Returns the present state and sessions, to be sampled, compared or stored. */
+    public StateVersion<State> version() {
+        return new StateVersion<>(machine, diskStore(), state, sessions, index);
     }
 
     /** Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot may be taken. */
@@ -218,15 +168,8 @@ public final class CommittedState<Event, State> {
      * Returns the entity of the serialized event at the position of {@code events}, and advances past the event. May be
      * called by any thread, with a codec of its own.
      */
-    public Optional<String> entityOf(Input events, ClassShapes writtenAs, ValueCodec reader) {
-        int start = events.position();
-        Optional<Object> event;
-        try {
-            event = Optional.of(reader.read(events, writtenAs, omission -> {}));
-        } catch (CodecException e) {
-            event = placeholder(events, start, writtenAs);
-        }
-        return event.flatMap(entities::entityOf);
+    public Optional<String> entityOf(Input events, ClassShapes writtenAs, ValueCodec own) {
+        return reader.entityOf(events, writtenAs, own);
     }
 
     /** Returns the lineage of the applied entries. */
@@ -236,7 +179,7 @@ public final class CommittedState<Event, State> {
 
     /** Returns the data that was skipped and is missing from the state. */
     public UnknownDataTracker skipped() {
-        return skipped;
+        return reader.skipped;
     }
 
     /** Returns the index of the last applied entry; 0 before the first. */
@@ -246,7 +189,7 @@ public final class CommittedState<Event, State> {
 
     /** Sets the remote leader whose classes write the next entries; empty if unknown. */
     public void setLeader(Optional<NodeId> newLeader) {
-        leader = newLeader;
+        reader.leader = newLeader;
     }
 
     /**
@@ -254,7 +197,7 @@ public final class CommittedState<Event, State> {
      * classes.
      */
     public void setReplayEnd(long lastIndex) {
-        replayEndsAtIndex = lastIndex;
+        reader.replayEndsAtIndex = lastIndex;
     }
 
     /**
@@ -264,7 +207,7 @@ public final class CommittedState<Event, State> {
      *     has handled
      */
     public void apply(EntryBatch batch, @Nullable LeaderTermState<?, Event, State> leadership) throws CodecException {
-        if (batch.firstIndex() <= replayEndsAtIndex) {
+        if (batch.firstIndex() <= reader.replayEndsAtIndex) {
             roomCheck.run();
         }
         codec.beginBatch();
@@ -290,13 +233,12 @@ public final class CommittedState<Event, State> {
                     if (handler != null) {
                         Proposed<Event, State> proposed = handler.committed();
                         record(proposed.entry);
-                        state = proposed.stateAfter;
-                        for (Event event : Inside.events(proposed.effect)) {
+                        state = proposed.decision.state();
+                        for (Event event : proposed.decision.events()) {
                             recordIfErasure(event);
                         }
                     } else {
-                        entry.setBuffer(array, offset, length);
-                        record(CommandEntry.read(entry));
+                        record(reader.open(array, offset, length));
                         readEvents();
                     }
                 }
@@ -308,11 +250,12 @@ public final class CommittedState<Event, State> {
                 }
                 case NO_OP -> {
                     applyPending();
-                    schemas = schemas.and(schemasIn(array, offset, length));
+                    schemas = schemas.and(reader.schemasIn(array, offset, length));
                     if (length > 0) {
-                        correctedTimeIn(metadata(array, offset, length)).ifPresent(sessions::setTimeBack);
+                        correctedTimeIn(LogEventReader.metadata(array, offset, length))
+                                .ifPresent(sessions::setTimeBack);
                     }
-                    lineage = lineageAfter(lineage, batch.term(), index, array, offset, length);
+                    lineage = LogEventReader.lineageAfter(lineage, batch.term(), index, array, offset, length);
                     noOpObserver.applied(array, offset, length);
                 }
                 case CONFIGURATION -> {}
@@ -321,20 +264,20 @@ public final class CommittedState<Event, State> {
     }
 
     /**
-     * Reads the events in the rest of {@link #entry}. Unless data was skipped, they are applied together with the rest
+     * Reads the events of the open entry. Unless data was skipped, they are applied together with the rest
      * of the batch.
      */
     private void readEvents() throws CodecException {
-        while (!entry.end()) {
-            Optional<Event> event = event(schemas, index);
+        while (reader.hasNext()) {
+            Optional<Event> event = reader.next(schemas, index);
             if (event.isPresent()) {
                 recordIfErasure(event.get());
             }
-            if (event.isPresent() && skipped.isEmpty()) {
+            if (event.isPresent() && reader.skipped.isEmpty()) {
                 pendingEvents.add(event.get());
             } else {
                 applyPending();
-                state = after(state, event);
+                state = reader.after(state, event);
             }
         }
     }
@@ -383,214 +326,28 @@ public final class CommittedState<Event, State> {
         return earlierSchemas;
     }
 
-    /** Returns the schemas in the metadata of a no-op entry. */
-    private ClassShapes schemasIn(byte[] array, int offset, int length) throws CodecException {
-        byte[] schemaBytes = length == 0
-                ? NO_BYTES
-                : metadata(array, offset, length)
-                        .get(EntryMetadata.CLASS_SCHEMAS)
-                        .orElse(NO_BYTES);
-        return codec.readSchemas(schemaBytes, 0, schemaBytes.length);
-    }
-
-    private static Lineage lineageAfter(Lineage before, long term, long atIndex, byte[] array, int offset, int length)
-            throws CodecException {
-        return length == 0
-                ? before
-                : LineageFormat.after(before, new LogPosition(term, atIndex), metadata(array, offset, length));
-    }
-
-    private static EntryMetadata metadata(byte[] array, int offset, int length) throws CodecException {
-        try {
-            return EntryMetadata.ofBytes(array, offset, length);
-        } catch (IllegalArgumentException e) {
-            throw new CodecException(String.valueOf(e.getMessage()), e);
-        }
-    }
-
     /** Returns the state that results once {@code uncommitted}, the rest of the log, is committed too. */
     public SpeculativeState<State> speculate(List<EntryBatch> uncommitted) throws CodecException {
-        Speculation speculation = new Speculation(false);
-        speculation.run(uncommitted);
-        return new SpeculativeState<>(
-                speculation.speculativeState, speculation.timeMillis, speculation.speculativeLineage);
+        return speculation(false).run(uncommitted);
+    }
+
+    private Speculation<Event, State> speculation(boolean onlyDecodes) {
+        return new Speculation<>(
+                reader, new SpeculativeState<>(state, sessions.timeMillis(), lineage), schemas, onlyDecodes);
     }
 
     /** Returns the events of the entries that are applied or speculated on next, and keeps them for that. */
     public List<Event> decodeAhead(List<EntryBatch> next) {
-        decoded.clear();
+        reader.forgetDecoded();
         codec.beginBatch();
         try {
-            new Speculation(true).run(next);
+            speculation(true).run(next);
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e); // The entry fails again when it is applied.
         } finally {
             codec.endBatch();
         }
-        List<Event> events = new ArrayList<>(decoded.size());
-        decoded.forEach(each -> each.event().ifPresent(events::add));
-        return events;
-    }
-
-    /** Applies uncommitted entries speculatively, without changing the committed state. */
-    private final class Speculation {
-
-        private Lineage speculativeLineage = lineage;
-        private State speculativeState = state;
-        private PerTermEventSchemas speculativeSchemas = schemas;
-        private long timeMillis = sessions.timeMillis();
-        private long index;
-
-        private final boolean onlyDecodes;
-
-        Speculation(boolean onlyDecodes) {
-            this.onlyDecodes = onlyDecodes;
-        }
-
-        void run(List<EntryBatch> batches) throws CodecException {
-            for (EntryBatch batch : batches) {
-                index = batch.firstIndex() - 1;
-                speculativeSchemas = speculativeSchemas.at(batch.term());
-                batch.payloads().forEach(this::apply);
-            }
-        }
-
-        private void apply(EntryKind kind, byte[] array, int offset, int length) throws CodecException {
-            index++;
-            switch (kind) {
-                case EVENTS -> {
-                    entry.setBuffer(array, offset, length);
-                    CommandEntry command = CommandEntry.read(entry);
-                    speculativeSchemas = speculativeSchemas.and(command.schemasAfterReply(codec));
-                    timeMillis = Math.max(timeMillis, command.timeMillis());
-                    while (onlyDecodes && !entry.end()) {
-                        decoded.add(new Decoded<>(decode(speculativeSchemas, index), entry.position()));
-                    }
-                    speculativeState = afterEvents(speculativeState, speculativeSchemas, index);
-                }
-                case SESSION_OPENED -> {
-                    SessionEntry opening = SessionEntry.read(array, offset, length);
-                    timeMillis = Math.max(timeMillis, opening.timeMillis());
-                }
-                case NO_OP -> {
-                    speculativeSchemas = speculativeSchemas.and(schemasIn(array, offset, length));
-                    speculativeLineage =
-                            lineageAfter(speculativeLineage, speculativeSchemas.term(), index, array, offset, length);
-                }
-                case CONFIGURATION -> {}
-            }
-        }
-    }
-
-    /** Returns the state after applying the events in the rest of {@link #entry} to {@code before}. */
-    private State afterEvents(State before, PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
-        State after = before;
-        while (!entry.end()) {
-            after = after(after, event(writtenAs, atIndex));
-        }
-        return after;
-    }
-
-    private Optional<Event> event(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
-        Decoded<Event> ahead = decoded.poll();
-        if (ahead == null) {
-            return decode(writtenAs, atIndex);
-        }
-        entry.setPosition(ahead.endPosition());
-        return ahead.event();
-    }
-
-    /** Reads the next event; empty if it comes from a newer version of the application. */
-    @SuppressWarnings("unchecked")
-    private Optional<Event> decode(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
-        int start = entry.position();
-        try {
-            return Optional.of((Event) codec.read(entry, writtenAs.schemas(), partSkipper));
-        } catch (CodecException e) {
-            // A class that a running leader knows indicates a rolling update: then this node should not lead.
-            boolean isFromNewerLeader = e.unknown().isPresent() && atIndex > replayEndsAtIndex;
-            Optional<Object> placeholder =
-                    isFromNewerLeader ? Optional.empty() : placeholder(entry, start, writtenAs.schemas());
-            if (placeholder.isEmpty()) {
-                skip(Extent.EVENTS, unknownIn(e, atIndex));
-            }
-            return (Optional<Event>) placeholder;
-        }
-    }
-
-    /** Offers the state machine the unreadable value between {@code start} and the position of {@code from}; see {@link ValueCodec} for its layout. */
-    private Optional<Object> placeholder(Input from, int start, ClassShapes writtenAs) {
-        Input value = new Input(from.getBuffer(), start, from.position() - start);
-        if (entities.equals(EntityAddressing.NONE) || value.readInt() != codec.kryoIdentifier()) {
-            return Optional.empty();
-        }
-        String manifest = String.valueOf(value.readString());
-        return value.readInt() == value.limit() - value.position()
-                ? entities.placeholder(manifest, value, writtenAs)
-                : Optional.empty();
-    }
-
-    /**
-     * Returns what this node's classes lack to read a value, or rethrows the failure. A value that a running leader has
-     * written is valid for its classes, so any rejection here counts as a version mismatch. A value from before this
-     * node started was rejected by newer classes, which is an error.
-     */
-    private Omission unknownIn(CodecException failure, long atIndex) throws CodecException {
-        Optional<Omission> unknown = failure.unknown();
-        if (unknown.isEmpty() && failure.isRefusal() && atIndex > replayEndsAtIndex) {
-            return Omission.ofAnything(String.valueOf(failure.getMessage()));
-        }
-        return unknown.orElseThrow(() -> failure);
-    }
-
-    private void skipPart(Omission omission) {
-        skip(Extent.PARTS, omission);
-    }
-
-    private void skip(Extent extent, Omission omission) {
-        if (skipped.record(extent, omission, leader)) {
-            omissionListener.accept(omission);
-        }
-    }
-
-    /**
-     * Applies an event. After an event was skipped, later events that fail because they depend on it are skipped too.
-     */
-    private State after(State before, Optional<Event> event) {
-        try {
-            return event.isEmpty() || skipped.isStateless() ? before : machine.apply(before, List.of(event.get()));
-        } catch (Throwable e) {
-            if (!skipped.isBehind()) {
-                throw e;
-            }
-            skip(
-                    Extent.EVENTS,
-                    Omission.ofAnything(
-                            "events that depend on those (" + ApplicationExceptionPolicy.describe(e) + ")"));
-            return before;
-        }
-    }
-
-    /** Returns the content of a snapshot of the current state, which must be non-null. */
-    CompletionStage<SnapshotCodec.Content> content(SnapshotFolders folders) {
-        byte[] sessionBytes = sessionBytes();
-        if (diskStore().isEmpty()) {
-            return CompletableFuture.completedFuture(new SnapshotCodec.Content(
-                    sessionBytes, machine.snapshot(state).orElseThrow()));
-        }
-        String folder = folders.reserve(index);
-        return diskStore().orElseThrow().save(state, folders.path(folder)).thenApply(saved -> {
-            SnapshotCodec.Content content = new SnapshotCodec.Content(sessionBytes, saved.value());
-            return saved.folder().isEmpty()
-                    ? content
-                    : content.withManifest(new SnapshotManifest(folder, saved.files()));
-        });
-    }
-
-    private byte[] sessionBytes() {
-        Output output = new Output(256, -1);
-        sessions.write(output);
-        return output.toBytes();
+        return reader.decodedEvents();
     }
 
     /** Returns the schemas of the events in the term of {@link #index()}. */
@@ -611,16 +368,16 @@ public final class CommittedState<Event, State> {
         restoreHeader(position, snapshot);
         state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
         try {
-            state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), partSkipper));
+            state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), reader.partSkipper));
         } catch (CodecException e) {
-            skip(Extent.STATE, unknownIn(e, index));
+            reader.skip(Extent.STATE, reader.unknownIn(e, index));
         }
     }
 
     /** Like {@link #restore(LogPosition, SnapshotBytes)}, after the store has opened the snapshot. */
     public void restore(LogPosition position, OpenedSnapshot snapshot) throws CodecException {
         restoreHeader(position, snapshot.header);
-        snapshot.omissions.forEach(partSkipper);
+        snapshot.omissions.forEach(reader.partSkipper);
         state = machine.restore(snapshot.state);
     }
 
@@ -638,14 +395,14 @@ public final class CommittedState<Event, State> {
                 ? PerTermEventSchemas.unknown(position.term())
                 : PerTermEventSchemas.ofBytes(logSchemas.get(), codec);
         earlierSchemas.restore(metadata.get(EntryMetadata.EARLIER_LOG_SCHEMAS), schemas, codec);
-        skipped = new UnknownDataTracker();
+        reader.skipped = new UnknownDataTracker();
         index = position.index();
         for (Omission omission : UnknownDataTracker.omissions(
                 metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
             Extent missing = omission.part().isEmpty()
                     ? Extent.EVENTS
                     : Extent.PARTS; // An unknown class means that whole events are missing.
-            skip(codec.canRepresent(omission) ? Extent.STATE : missing, omission);
+            reader.skip(codec.canRepresent(omission) ? Extent.STATE : missing, omission);
         }
     }
 

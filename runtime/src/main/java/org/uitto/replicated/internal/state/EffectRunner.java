@@ -16,15 +16,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.behavior.HeldReplies;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
-import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
@@ -101,43 +99,29 @@ final class EffectRunner<Event, State> {
     }
 
     /** Returns the reply that is sent through the proxy: the first one addressed to the command's reply-to reference. Null if there is none. */
-    static <State> @Nullable Object replyFor(CommandOrigin origin, Effect<?, State> effect, State after) {
-        for (PostCommitSideEffect<State> step : Inside.steps(effect)) {
-            if (isReplyTo(origin, step)) {
-                return ((PostCommitSideEffect.Reply<State>) step).messageFor(after);
-            }
-        }
-        return null;
+    static @Nullable Object replyFor(CommandOrigin origin, Decision<?, ?> decision) {
+        Step.Reply reply = decision.replyTo(origin.replyTo().orElse(null));
+        return reply == null ? null : reply.message();
     }
 
-    /** Returns why {@code effect} leaves its command unhandled; null if it does not. */
-    static @Nullable Rejection unhandledReason(Effect<?, ?> effect) {
-        for (PostCommitSideEffect<?> step : Inside.steps(effect)) {
-            if (step instanceof PostCommitSideEffect.Unhandled<?> unhandled) {
-                return Rejection.of(unhandled.reason());
-            }
-        }
-        return null;
-    }
-
-    /** Returns whether {@code effect} has a step that a second leader must not repeat. */
-    static boolean hasSideEffects(CommandOrigin origin, Effect<?, ?> effect) {
+    /** Returns whether {@code decision} has a step that a second leader must not repeat. */
+    static boolean hasSideEffects(CommandOrigin origin, Decision<?, ?> decision) {
         boolean hasReplied = false;
-        for (PostCommitSideEffect<?> step : Inside.steps(effect)) {
+        for (Step step : decision.steps()) {
             if (!hasReplied && isReplyTo(origin, step)) {
                 hasReplied = true;
-            } else if (step instanceof PostCommitSideEffect.Stop
-                    || (step instanceof PostCommitSideEffect.Run<?> run && !run.isRepeatable())
-                    || (step instanceof PostCommitSideEffect.Reply<?> reply
-                            && ReplyTargets.observesOrder(reply.replyTo()))) {
+            } else if (step == Step.Control.STOP
+                    || step instanceof Step.Tell
+                    || (step instanceof Step.Callback callback && !callback.isRepeatable())
+                    || (step instanceof Step.Reply reply && ReplyTargets.observesOrder(reply.replyTo()))) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isReplyTo(CommandOrigin origin, PostCommitSideEffect<?> step) {
-        return step instanceof PostCommitSideEffect.Reply<?> reply
+    private static boolean isReplyTo(CommandOrigin origin, Step step) {
+        return step instanceof Step.Reply reply
                 && Objects.equals(reply.replyTo(), origin.replyTo().orElse(null));
     }
 
@@ -181,19 +165,22 @@ final class EffectRunner<Event, State> {
         if (handled.isRepeated) {
             track(handled.origin, queueOf(handled.entityId));
         }
-        List<PostCommitSideEffect<State>> steps = Inside.steps(handled.effect);
+        List<Step> steps = handled.decision.steps();
         for (; handled.nextStep < steps.size(); handled.nextStep++) {
-            PostCommitSideEffect<State> step = steps.get(handled.nextStep);
+            Step step = steps.get(handled.nextStep);
             if (!handled.isAnswered && isReplyTo(handled.origin, step)) {
                 if (!tryReply(handled)) {
                     return false;
                 }
-            } else if (step instanceof PostCommitSideEffect.Barrier<State> barrier) {
-                barrier.onComplete().accept(handled.stateAfter);
-                onBarrier.accept(handled.entityId);
-            } else if (!(step instanceof PostCommitSideEffect.Unhandled) && !trySideEffect(handled, step)) {
+
+            } else if (!(step instanceof Step.Unhandled) && !trySideEffect(handled, step)) {
                 return false;
             }
+        }
+        Runnable barrier = handled.decision.barrier();
+        if (barrier != null) {
+            barrier.run();
+            onBarrier.accept(handled.entityId);
         }
         if (!handled.isAnswered) {
             answer(handled);
@@ -227,7 +214,7 @@ final class EffectRunner<Event, State> {
 
     /** Returns whether the events may put the command's ask into the state, where the side effects of later commands can reach it. */
     private boolean mayStoreAsk(HandledCommand<Event, State> handled) {
-        for (Event event : Inside.events(handled.effect)) {
+        for (Event event : handled.decision.events()) {
             if (HeldReplies.declaresRef(entities.unwrap(event))) {
                 return handled.origin.header().acknowledges()
                         && handled.origin.replyTo().filter(ReplyTargets::isAsk).isPresent();
@@ -275,7 +262,7 @@ final class EffectRunner<Event, State> {
         }
     }
 
-    private boolean trySideEffect(HandledCommand<Event, State> handled, PostCommitSideEffect<State> step) {
+    private boolean trySideEffect(HandledCommand<Event, State> handled, Step step) {
         EffectQueue queue = queues.get(handled.entityId);
         if (queue != null && !queue.haveRepliesArrived(null)) {
             return false;
@@ -285,25 +272,25 @@ final class EffectRunner<Event, State> {
                 handled.origin.replyTo().filter(ReplyTargets::isAsk).orElse(null);
         slowHandlers.start();
         if (ask == null) {
-            runSideEffect(step, handled.stateAfter);
+            runSideEffect(step);
         } else {
             handled.isAskAnsweredDirectly = HeldReplies.runForAsk(
-                    ask,
-                    handled.isAnswered || handled.isAskAnsweredDirectly,
-                    () -> runSideEffect(step, handled.stateAfter));
+                    ask, handled.isAnswered || handled.isAskAnsweredDirectly, () -> runSideEffect(step));
         }
-        List<Event> events = Inside.events(handled.effect);
+        List<Event> events = handled.decision.events();
         slowHandlers.check("thenRun after", events.isEmpty() ? null : entities.unwrap(events.get(0)), handled.entityId);
         return true;
     }
 
-    private void runSideEffect(PostCommitSideEffect<State> step, State state) {
+    private void runSideEffect(Step step) {
         try {
-            if (step instanceof PostCommitSideEffect.Run<State> callback) {
-                callback.callback().accept(state);
-            } else if (step instanceof PostCommitSideEffect.Reply<State> reply) {
-                HeldReplies.send(reply.replyTo(), reply.messageFor(state));
-            } else {
+            if (step instanceof Step.Callback callback) {
+                callback.action().run();
+            } else if (step instanceof Step.Reply reply) {
+                HeldReplies.send(reply.replyTo(), reply.message());
+            } else if (step instanceof Step.Tell tell) {
+                HeldReplies.send(tell.target(), tell.message());
+            } else if (step == Step.Control.STOP) {
                 stopRequested = true;
             }
         } catch (Throwable e) {

@@ -2,7 +2,7 @@ package org.uitto.replicated.internal.state;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.Effect;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
@@ -15,10 +15,9 @@ abstract class HandledCommand<Event, State> {
     /** The entity that it is for; null for the whole replicated actor. */
     final @Nullable String entityId;
 
-    final Effect<Event, State> effect;
-    final State stateAfter;
+    final Decision<Event, State> decision;
 
-    /** The index of the next step of its effect. */
+    /** The index of the next step of its decision. */
     int nextStep;
 
     /** Whether its proxy has been sent a result. */
@@ -30,12 +29,10 @@ abstract class HandledCommand<Event, State> {
     /** Whether a side effect has sent a message to its ask. */
     boolean isAskAnsweredDirectly;
 
-    private HandledCommand(
-            CommandOrigin origin, @Nullable String entityId, Effect<Event, State> effect, State stateAfter) {
+    private HandledCommand(CommandOrigin origin, @Nullable String entityId, Decision<Event, State> decision) {
         this.origin = origin;
         this.entityId = entityId;
-        this.effect = effect;
-        this.stateAfter = stateAfter;
+        this.decision = decision;
     }
 
     /** Returns the result for its proxy. */
@@ -51,13 +48,8 @@ abstract class HandledCommand<Event, State> {
 
         private final ReadOnlyResult result;
 
-        Unconfirmed(
-                ReadOnlyResult result,
-                @Nullable String entityId,
-                Effect<Event, State> effect,
-                State state,
-                long ticket) {
-            super(result.origin(), entityId, effect, state);
+        Unconfirmed(ReadOnlyResult result, @Nullable String entityId, Decision<Event, State> decision, long ticket) {
+            super(result.origin(), entityId, decision);
             this.result = result;
             this.ticket = ticket;
         }
@@ -94,12 +86,11 @@ abstract class HandledCommand<Event, State> {
         Proposed(
                 CommandOrigin origin,
                 @Nullable String entityId,
-                Effect<Event, State> effect,
-                State stateAfter,
+                Decision<Event, State> decision,
                 @Nullable CommandResult result,
                 CommandEntry entry,
                 int lengthBytes) {
-            super(origin, entityId, effect, stateAfter);
+            super(origin, entityId, decision);
             this.result = result;
             this.isAnswered = result == null;
             this.entry = entry;

@@ -296,7 +296,9 @@ public final class Snapshotter {
         var unused = whenCompactable
                 .apply(inProgressIndex)
                 .thenAcceptBothAsync(
-                        applied.content(folders), (done, content) -> writeTask.accept(content), blockingExecutor())
+                        applied.version().content(folders),
+                        (done, content) -> writeTask.accept(content),
+                        blockingExecutor())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         draft.fail(failure.getCause() == null ? failure : failure.getCause());
@@ -351,7 +353,8 @@ public final class Snapshotter {
     public CompletableFuture<String> checksum() {
         SnapshotCodec layout = new SnapshotCodec(new ValueCodec(context.getSystem()));
 
-        return applied.sampledContent()
+        return applied.version()
+                .sampledContent()
                 .toCompletableFuture()
                 .thenApplyAsync(
                         content -> {

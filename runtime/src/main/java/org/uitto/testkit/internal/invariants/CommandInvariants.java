@@ -23,10 +23,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.behavior.HeldReplies;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.testkit.SimulatedNode;
 import org.uitto.testkit.World;
@@ -148,9 +148,9 @@ public final class CommandInvariants {
                                 .orElse(""))));
     }
 
-    /** Calls the command handler of the replica of {@code group} on {@code node}, and returns its effect with observed steps. */
-    public <Event, State> Effect<Event, State> handle(
-            int group, RaftInvariants raft, NodeId node, Object command, Supplier<Effect<Event, State>> handler) {
+    /** Calls the command handler of the replica of {@code group} on {@code node}, and returns its decision with observed steps. */
+    public <Event, State> Decision<Event, State> handle(
+            int group, RaftInvariants raft, NodeId node, Object command, Supplier<Decision<Event, State>> handler) {
         Optional<ActorRef<Object>> replyTo = ReplyTargets.of(command);
         TrackedCommand sent = replyTo.map(byReplyTo::get).orElse(null);
         if (sent == null
@@ -164,19 +164,19 @@ public final class CommandInvariants {
         sent.channel.stream()
                 .filter(later -> later.number > sent.number && later.hasReply)
                 .forEach(TrackedCommand::requireOrder);
-        Effect<Event, State> effect;
+        Decision<Event, State> decision;
         try {
-            effect = handler.get();
+            decision = handler.get();
         } catch (RuntimeException e) {
             call.thrown = Optional.of(e);
             throw e;
         }
-        call.persists = !Inside.events(effect).isEmpty();
-        List<PostCommitSideEffect<State>> steps = new ArrayList<>();
-        for (PostCommitSideEffect<State> step : Inside.steps(effect)) {
+        call.persists = !decision.events().isEmpty();
+        List<Step> steps = new ArrayList<>();
+        for (Step step : decision.steps()) {
             steps.add(call.observe(step, steps.size(), replyTo.orElseThrow()));
         }
-        return Inside.effect(Inside.events(effect), steps);
+        return decision.withSteps(steps);
     }
 
     /** Returns false if the command with this reply-to reference is known to have produced no events so far. */
@@ -215,22 +215,30 @@ public final class CommandInvariants {
             this.term = raft.leaders().lastTermOf(node);
         }
 
-        <State> PostCommitSideEffect<State> observe(PostCommitSideEffect<State> step, int index, ActorRef<?> replyTo) {
-            if (step instanceof PostCommitSideEffect.Run<State> run && !run.isRepeatable()) {
-                return new PostCommitSideEffect.Run<>(state -> {
-                    onSideEffect(index);
-                    run.callback().accept(state);
-                });
-            } else if (step instanceof PostCommitSideEffect.Reply<State> reply) {
+        Step observe(Step step, int index, ActorRef<?> replyTo) {
+            if (step instanceof Step.Callback callback && !callback.isRepeatable()) {
+                return observed(index, callback.action(), false);
+            } else if (step instanceof Step.Tell tell) {
+                return observed(index, () -> HeldReplies.send(tell.target(), tell.message()), false);
+            } else if (step instanceof Step.Reply reply) {
                 if (replyStep >= 0 || !reply.replyTo().equals(replyTo)) {
-                    return new PostCommitSideEffect.Reply<>(reply.replyTo(), state -> {
-                        onSideEffect(index);
-                        return reply.message().apply(state);
-                    });
+                    return observed(
+                            index,
+                            () -> HeldReplies.send(reply.replyTo(), reply.message()),
+                            !ReplyTargets.observesOrder(reply.replyTo()));
                 }
                 replyStep = index;
             }
             return step;
+        }
+
+        private Step observed(int index, Runnable action, boolean isRepeatable) {
+            return new Step.Callback(
+                    () -> {
+                        onSideEffect(index);
+                        action.run();
+                    },
+                    isRepeatable);
         }
 
         /** A side effect may send to any actor, so it must keep its order with all replies to actors. */

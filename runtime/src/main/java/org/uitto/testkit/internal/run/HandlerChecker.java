@@ -10,10 +10,9 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.uitto.entity.internal.host.ActivationCommand;
-import org.uitto.replicated.CommandHandler;
-import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.DetectedBug.Kind;
@@ -25,7 +24,8 @@ import org.uitto.testkit.internal.support.ValueFormatter;
  * Checks every call of a behavior's handlers in one run. Handlers must not mutate the state that they are given, give
  * different results for the same event, or have side effects before their events are committed.
  */
-final class HandlerChecker<Command, Event, State> implements InterceptedBehavior.Interceptor<Command, Event, State> {
+final class HandlerChecker<Command, Event, State>
+        implements InterceptedBehavior.EventInterceptor<Command, Event, State> {
     private static final int MAX_TRACKED_STATES = 256;
     private static final int MAX_REPLAYED_EVENTS = 100;
 
@@ -103,14 +103,14 @@ final class HandlerChecker<Command, Event, State> implements InterceptedBehavior
     }
 
     @Override
-    public Effect<Event, State> command(State state, Command command, CommandHandler<Command, Event, State> handler) {
+    public Decision<Event, State> command(State state, Command command, Supplier<Decision<Event, State>> handler) {
         String description = ValueFormatter.text(command);
         Fingerprint before = track(state, "it was given to the command handler for " + description);
         List<String> repliedBefore = replied.get();
         int scheduledBefore = scheduledCount.getAsInt();
         mayAct = command instanceof ActivationCommand;
         try {
-            return handler.apply(state, command);
+            return handler.get();
         } finally {
             requireUnchanged(
                     state,

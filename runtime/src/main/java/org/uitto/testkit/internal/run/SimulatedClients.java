@@ -16,8 +16,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.Effect;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.SequentialSemantics.Reply;
 import org.uitto.testkit.Story;
@@ -179,7 +179,8 @@ final class SimulatedClients<Command> {
     }
 
     /** Calls {@code handler} for {@code command} on {@code node}, and records and checks the call. */
-    <Event, State> Effect<Event, State> handle(NodeId node, Object command, Supplier<Effect<Event, State>> handler) {
+    <Event, State> Decision<Event, State> handle(
+            NodeId node, Object command, Supplier<Decision<Event, State>> handler) {
         Optional<PendingCommand> asked = ValueFormatter.refIn(command).map(pending::get);
         if (asked.isPresent()) {
             asked.get().handledBy = Optional.of(node);

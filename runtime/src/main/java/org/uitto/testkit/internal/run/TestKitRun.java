@@ -12,13 +12,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.CommandHandler;
-import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.role.internal.RoleObserver;
@@ -380,7 +379,7 @@ final class TestKitRun<Command, Event, State> {
     }
 
     /** Records one node's handler calls for the sequence diagram, and passes them to the checker. */
-    private final class NodeHandlerHook implements InterceptedBehavior.Interceptor<Command, Event, State> {
+    private final class NodeHandlerHook implements InterceptedBehavior.EventInterceptor<Command, Event, State> {
         private final NodeId node;
 
         NodeHandlerHook(NodeId node) {
@@ -395,14 +394,12 @@ final class TestKitRun<Command, Event, State> {
         }
 
         @Override
-        public Effect<Event, State> command(
-                State state, Command command, CommandHandler<Command, Event, State> handler) {
+        public Decision<Event, State> command(State state, Command command, Supplier<Decision<Event, State>> handler) {
             return clients.handle(
                     node,
                     command,
-                    () -> reportingAssertions(() -> settings.checksHandlers()
-                            ? checker.command(state, command, handler)
-                            : handler.apply(state, command)));
+                    () -> reportingAssertions(() ->
+                            settings.checksHandlers() ? checker.command(state, command, handler) : handler.get()));
         }
 
         /** A replica would only reject a command whose handler fails an assertion; the simulation fails instead. */

@@ -4,9 +4,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.CommandHandler;
-import org.uitto.replicated.Effect;
-import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.internal.machine.InterceptedBehavior;
 
 /**
@@ -36,18 +33,7 @@ public final class StateCorruptor {
     }
 
     /** Returns the hook that applies the corruption to the replica of {@code node}. */
-    public <Command, Event, State> InterceptedBehavior.Interceptor<Command, Event, State> on(NodeId node) {
-        return new InterceptedBehavior.Interceptor<>() {
-            @Override
-            public Effect<Event, State> command(
-                    State state, Command command, CommandHandler<Command, Event, State> handler) {
-                return handler.apply(state, command);
-            }
-
-            @Override
-            public State event(State state, Event event, EventHandler<State, Event> handler) {
-                return applyOrSkip(node, state, handler.apply(state, event));
-            }
-        };
+    public <Command, Event, State> InterceptedBehavior.EventInterceptor<Command, Event, State> on(NodeId node) {
+        return (state, event, handler) -> applyOrSkip(node, state, handler.apply(state, event));
     }
 }

@@ -255,15 +255,10 @@ final class EntityCluster extends SimulatedCluster {
         return new InterceptedBehavior<>(behavior, (state, command, handler) -> {
             histories.beforeCommand(node, id);
             return group.isEmpty()
-                    ? handler.apply(state, command)
+                    ? handler.get()
                     : invariants
                             .commands()
-                            .handle(
-                                    group.get().number(),
-                                    group.get().raft(),
-                                    node,
-                                    command,
-                                    () -> handler.apply(state, command));
+                            .handle(group.get().number(), group.get().raft(), node, command, handler);
         });
     }
 }

@@ -45,20 +45,20 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 
 /** No callback can change a state that the engine holds. Commands and events are the code to run on the state. */
 @SuppressWarnings({"ArrayRecordComponent", "ReferenceEquality"
 }) // Applications have such records; copies differ by identity.
-class DefensiveCopyBehaviorTest {
+class StateIsolationTest {
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString("""
             uitto.replica.always-copy-state-up-to = 1000
-            uitto.kryo.registrations { "org.uitto.replicated.internal.behavior.DefensiveCopyBehaviorTest$Holder" = 1100 }
+            uitto.kryo.registrations { "org.uitto.replicated.internal.behavior.StateIsolationTest$Holder" = 1100 }
             """));
 
     private static class Bean {
@@ -103,8 +103,9 @@ class DefensiveCopyBehaviorTest {
         Optional<S> empty = Optional.empty();
 
         @Override
+        @SuppressWarnings("NullAway")
         protected S emptyState() {
-            return empty.orElseThrow();
+            return empty.orElse(null);
         }
 
         @Override
@@ -140,19 +141,21 @@ class DefensiveCopyBehaviorTest {
     private static final class Subject<S> {
         final Scripted<S> own = new Scripted<>();
         final MutableStateCopier guard = MutableStateCopier.sampling(KIT.system());
-        final DefensiveCopyBehavior<Command<S>, Change<S>, S> guarded = DefensiveCopyBehavior.of(own, guard);
+        HandlerRunner<Command<S>, Change<S>, S> runner = HandlerRunner.ofActor(own, guard, false);
 
         S beginWith(S constant) {
             own.empty = Optional.of(constant);
-            return Inside.emptyState(guarded);
+            runner = HandlerRunner.ofActor(own, guard, false);
+            return runner.emptyState();
         }
 
         S apply(S state, Change<S> event) {
-            return Inside.eventHandler(guarded).apply(state, event);
+            return runner.applyAll(state, List.of(event));
         }
 
-        Effect<Change<S>, S> handle(S state, Consumer<S> inHandler, List<Change<S>> events) {
-            return Inside.commandHandler(guarded).apply(state, new Command<>(inHandler, events, own.inCallbacks));
+        Decision<AppliedEvent<S>, S> handle(S state, Consumer<S> inHandler, List<Change<S>> events) {
+            return runner.handle(
+                    new Life<>(state, 0), new Command<>(inHandler, events, own.inCallbacks), "", event -> event);
         }
     }
 
@@ -243,11 +246,10 @@ class DefensiveCopyBehaviorTest {
         List<S> given = new ArrayList<>();
         subject.own.inCallbacks = kind.change.andThen(given::add);
 
-        PostCommitSideEffect<S> step =
-                Inside.steps(subject.handle(state, any -> {}, List.of())).get(0);
-        ((PostCommitSideEffect.Run<S>) step).callback().accept(state);
-        Inside.timers(subject.guarded, state);
-        Inside.signal(Inside.signalHandler(subject.guarded), state, new ReplicaSignal.Applied(1));
+        Step step = subject.handle(state, any -> {}, List.of()).steps().get(0);
+        ((Step.Callback) step).action().run();
+        subject.runner.timers(state);
+        subject.runner.signal(state, new ReplicaSignal.Applied(1));
 
         assertEquals(3, given.size());
         kind.assertUnchanged(state);
@@ -257,9 +259,13 @@ class DefensiveCopyBehaviorTest {
     void aCommandHandlerMayMakeAChangeThatItsEventRepeats() {
         Change<Set<String>> add = set -> set.add("a");
 
-        var effect = new Subject<Set<String>>().handle(new TreeSet<>(), add, List.of(add));
+        var decision = new Subject<Set<String>>().handle(new TreeSet<>(), add, List.of(add));
 
-        assertEquals(List.of(add), Inside.events(effect));
+        assertEquals(
+                List.of(add),
+                decision.events().stream()
+                        .map(applied -> applied.event().event())
+                        .toList());
     }
 
     @Test
@@ -411,7 +417,7 @@ class DefensiveCopyBehaviorTest {
 
         subject.handle(constant, subject.own.inCallbacks, List.of());
         subject.apply(constant, subject.own.inCallbacks::accept);
-        Inside.timers(subject.guarded, constant);
+        subject.runner.timers(constant);
 
         assertEquals(List.of(true, true, true), recognized);
     }
@@ -459,7 +465,7 @@ class DefensiveCopyBehaviorTest {
             list.add(number);
         };
 
-        List<Integer> after = subject.guarded.applyAll(state, Collections.nCopies(100, list -> add.accept(list, 1)));
+        List<Integer> after = subject.runner.applyAll(state, Collections.nCopies(100, list -> add.accept(list, 1)));
 
         assertEquals(5_100, after.size());
         assertEquals(large(), state);

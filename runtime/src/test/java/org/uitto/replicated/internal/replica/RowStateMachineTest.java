@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.machine;
+package org.uitto.replicated.internal.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,0 +1,400 @@
+package org.uitto.replicated.internal.behavior;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.Signal;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.SignalHandler;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.copy.DeclaredType;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect.Send;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.state.DurableStateBehavior;
+
+/**
+ * Runs the handlers of one behavior instance, and is the only class that does. Leaders, followers, rebuilds, imports and the test kits
+ * all use it, so they agree on the empty state, the numbering of events and deletion. Not thread-safe.
+ *
+ * <p>{@link #handle} has four phases. It calls the command handler, copies everything that the handler has passed out, applies the
+ * events, and computes the replies. So no later phase can change an event or a message, and a reply never sees a later command.
+ */
+@SuppressWarnings("ReferenceEquality") // A state that needs no copy is the identical object.
+public final class HandlerRunner<Command, Event, State> {
+    private static final long NOT_OWNED = -1;
+    private static final long UNKNOWN = -2;
+
+    private final ReplicatedBehavior<Command, Event, State> behavior;
+    private final StateIsolation<Event, State> isolation;
+    private final @Nullable SignalHandler<State> signalHandler;
+    private final @Nullable StoredFormAdapter<Event, State> storedForm;
+    private final @Nullable FinalStates<State> finalStates;
+    private final boolean sendsImmediately;
+    private @Nullable CommandHandler<Command, Event, State> commandHandler;
+    private boolean isApplying;
+
+    /** The number of the last event in the owned state; {@link #UNKNOWN} while a handler runs on it, and after one has failed. */
+    private long ownedSequenceNr = NOT_OWNED;
+
+    /**
+     * The effect of a command handler, with copies of its events and messages.
+     *
+     * @param given the state that the handler got, and that its callbacks may have captured
+     * @param isMutable whether the effect may refer to parts of the state that change later
+     */
+    private record Call<Event, State>(
+            List<Event> events, List<PostCommitSideEffect<State>> parts, State given, boolean isMutable) {}
+
+    @SuppressWarnings("unchecked") // A behavior deletes states of its own type.
+    private HandlerRunner(
+            ReplicatedBehavior<Command, Event, State> behavior,
+            MutableStateCopier copier,
+            boolean isEntity,
+            boolean sendsImmediately) {
+        this.behavior = behavior;
+        this.isolation = new StateIsolation<>(behavior, copier);
+        this.storedForm = isEntity ? StoredFormAdapter.of(behavior) : null;
+        this.finalStates = isEntity && behavior instanceof FinalStates ? (FinalStates<State>) behavior : null;
+        this.signalHandler = isolation.declared.hasSignalHandler()
+                ? Inside.withState(Inside.signalHandler(behavior), isolation::forCallback)
+                : null;
+        this.commandHandler = isEntity ? null : Inside.commandHandler(behavior); // Followers never need an entity's.
+        this.sendsImmediately = sendsImmediately;
+    }
+
+    /** Returns the runner of an entity. {@code behavior} must not be used elsewhere. */
+    public static <Command, Event, State> HandlerRunner<Command, Event, State> ofEntity(
+            ReplicatedBehavior<Command, Event, State> behavior, MutableStateCopier copier) {
+        return new HandlerRunner<>(behavior, copier, true, false);
+    }
+
+    /** Returns the runner of an entity that is only inspected. */
+    public static <Command, Event, State> HandlerRunner<Command, Event, State> ofEntity(
+            ReplicatedBehavior<Command, Event, State> behavior) {
+        return ofEntity(behavior, MutableStateCopier.exact(null));
+    }
+
+    /**
+     * Returns the runner of a single actor, which has no adapters or sequence numbers, and is never deleted.
+     *
+     * @param sendsImmediately whether the messages of a command handler's {@code tell} leave at once, for a caller that runs no steps
+     */
+    public static <Command, Event, State> HandlerRunner<Command, Event, State> ofActor(
+            ReplicatedBehavior<Command, Event, State> behavior, MutableStateCopier copier, boolean sendsImmediately) {
+        return new HandlerRunner<>(behavior, copier, false, sendsImmediately);
+    }
+
+    /**
+     * Handles a command. Throws what its command handler or event handler throws.
+     *
+     * @param defaultPersistenceId the persistence id that need not be stored with the events
+     * @param readBack returns a stored event as it will be read from the log
+     * @return a decision whose state is that after the last event, even if it is a deleted one
+     */
+    public Decision<AppliedEvent<State>, State> handle(
+            Life<State> life, Command command, String defaultPersistenceId, UnaryOperator<Object> readBack) {
+        Call<Event, State> call = callCommandHandler(life, command);
+
+        List<AppliedEvent<State>> events = new ArrayList<>(call.events.size());
+        Life<State> current = life;
+        Life<State> last = life;
+        for (Event event : call.events) {
+            AppliedEvent<State> applied =
+                    apply(current, toStored(event, current.sequenceNr() + 1, defaultPersistenceId), readBack);
+            events.add(applied);
+            last = new Life<>(applied.state(), applied.event().sequenceNr());
+            current = applied.endsLife() ? newLife() : last;
+        }
+        if (call.given != life.state() && isolation.copier.isChangedInPlace() && hasCallback(call.parts)) {
+            updateCapturedState(call.given, events);
+        }
+        return decide(events, last, call.parts, call.isMutable);
+    }
+
+    private Call<Event, State> callCommandHandler(Life<State> life, Command command) {
+        State state = life.state();
+        setSequenceNr(life.sequenceNr());
+        if (isolation.owns(state)) {
+            ownedSequenceNr = UNKNOWN;
+            Call<Event, State> call = call(state, command, true);
+            ownedSequenceNr = life.sequenceNr();
+            return call;
+        } else if (isolation.isConstant(state)) {
+            Optional<Call<Event, State>> call = isolation.withConstant(state, () -> call(state, command, true));
+            if (call.isPresent()) {
+                return call.get();
+            }
+        }
+        State given = isolation.forCall(state, command);
+        if (given == state) {
+            return call(state, command, false);
+        }
+        MutationCheck<Event, State> check = new MutationCheck<>(behavior.getClass(), isolation, this::isDeleted, given);
+        Call<Event, State> call = call(given, command, true);
+        check.require(state, command, call.events);
+        return call;
+    }
+
+    /** Calls the command handler, and freezes what leaves it. */
+    private Call<Event, State> call(State given, Command command, boolean isMutable) {
+        if (commandHandler == null) {
+            commandHandler = Inside.commandHandler(behavior);
+        }
+        Effect<Event, State> effect = HeldReplies.handle(commandHandler, given, command, sendsImmediately);
+        List<Event> events = Inside.events(effect);
+        if (!events.isEmpty() && !isolation.declared.event().isImmutable()) {
+            events = new ArrayList<>(events);
+            events.replaceAll(event -> isolation.copier.freeze(event, isolation.declared.event()));
+        }
+        return new Call<>(events, frozenParts(Inside.steps(effect), isMutable), given, isMutable);
+    }
+
+    /** Copies the durable messages, and those that the handler has sent with {@code tell} if they may refer to its state. */
+    private List<PostCommitSideEffect<State>> frozenParts(List<PostCommitSideEffect<State>> parts, boolean isMutable) {
+        List<PostCommitSideEffect<State>> frozen = parts;
+        for (int i = 0; i < parts.size(); i++) {
+            PostCommitSideEffect<State> part = parts.get(i);
+            if (part instanceof Send<State> send) {
+                part = new Send<>(send.group(), send.entityId(), send.slice(), freeze(send.message()));
+            } else if (isMutable && part instanceof PostCommitSideEffect.Constant<State> held) {
+                part = new PostCommitSideEffect.Constant<>(frozenStep(held.step()));
+            }
+            if (part != parts.get(i)) {
+                frozen = frozen == parts ? new ArrayList<>(parts) : frozen;
+                frozen.set(i, part);
+            }
+        }
+        return frozen;
+    }
+
+    private Step frozenStep(Step step) {
+        if (step instanceof Step.Reply reply) {
+            return new Step.Reply(reply.replyTo(), freeze(reply.message()));
+        }
+        return step instanceof Step.Tell tell ? new Step.Tell(tell.target(), freeze(tell.message())) : step;
+    }
+
+    private Object freeze(Object message) {
+        return isolation.copier.freeze(message, DeclaredType.UNKNOWN);
+    }
+
+    private static boolean hasCallback(List<? extends PostCommitSideEffect<?>> parts) {
+        return parts.stream()
+                .anyMatch(
+                        part -> part instanceof PostCommitSideEffect.Run || part instanceof PostCommitSideEffect.Reply);
+    }
+
+    /** Applies the events to the copy that the command handler got. In Pekko, a callback that has captured it sees their changes. */
+    private void updateCapturedState(State captured, List<AppliedEvent<State>> events) {
+        State state = captured;
+        for (int i = 0; i < events.size() && (i == 0 || !events.get(i - 1).endsLife()); i++) {
+            state = callEventHandler(state, events.get(i).readBack(), true);
+        }
+    }
+
+    /** Computes the replies from the state {@code after} the events, and binds the callbacks to it. */
+    private Decision<AppliedEvent<State>, State> decide(
+            List<AppliedEvent<State>> events,
+            Life<State> after,
+            List<PostCommitSideEffect<State>> parts,
+            boolean isMutable) {
+        List<Send<?>> messages = List.of();
+        List<Step> steps = new ArrayList<>(parts.size());
+        boolean isConsumed = true;
+        setSequenceNr(after.sequenceNr());
+        for (PostCommitSideEffect<State> part : parts) {
+            if (part instanceof PostCommitSideEffect.Reply<State> reply) {
+                steps.add(Step.Reply.of(HeldReplies.unwrap(reply.replyTo()), () -> {
+                    Object message = isolation.compute(after.state(), reply::messageFor);
+                    return isMutable ? freeze(message) : message;
+                }));
+            } else if (part instanceof PostCommitSideEffect.Run<State> run) {
+                steps.add(new Step.Callback(
+                        () -> {
+                            setSequenceNr(after.sequenceNr());
+                            isolation.run(after.state(), run.callback());
+                        },
+                        false));
+            } else if (part instanceof Send<State> send) {
+                messages = messages.isEmpty() ? new ArrayList<>() : messages;
+                messages.add(send);
+            } else {
+                Step step = ((PostCommitSideEffect.Constant<State>) part).step();
+                steps.add(step);
+                isConsumed &= step != Step.Control.STASH && !(step instanceof Step.Unhandled);
+            }
+        }
+        return new Decision<>(events, after.state(), messages, steps, isConsumed, Decision.EXEMPT, null);
+    }
+
+    /** Returns the life of an entity that has no events, or has been deleted. */
+    public Life<State> newLife() {
+        return new Life<>(emptyState(), 0);
+    }
+
+    /** Returns the life that the next event belongs to. */
+    public Life<State> lifeAfter(AppliedEvent<State> applied) {
+        return applied.endsLife()
+                ? newLife()
+                : new Life<>(applied.state(), applied.event().sequenceNr());
+    }
+
+    /** Applies a stored event, which keeps its number. Throws what the event handler throws. */
+    public AppliedEvent<State> apply(Life<State> life, NumberedEvent event) {
+        return apply(life.state(), event, event);
+    }
+
+    /** Like {@link #apply(Life, NumberedEvent)}, for an event that is not in the log yet. */
+    public AppliedEvent<State> apply(Life<State> life, NumberedEvent event, UnaryOperator<Object> readBack) {
+        Object read = readBack.apply(event.event());
+        return apply(life.state(), event, read == event.event() ? event : event.withEvent(read));
+    }
+
+    @SuppressWarnings("unchecked") // An import has checked the class of the state.
+    private AppliedEvent<State> apply(State state, NumberedEvent event, NumberedEvent readBack) {
+        if (readBack.event() instanceof StateReplacement replacement) {
+            State replaced = (State) replacement.state();
+            return new AppliedEvent<>(event, readBack, replaced, isDeleted(replaced), false);
+        }
+        boolean isInPlace = isolation.owns(state);
+        ownedSequenceNr = isInPlace ? UNKNOWN : ownedSequenceNr;
+        State after = callEventHandler(state, readBack, false);
+        ownedSequenceNr = isInPlace ? event.sequenceNr() : ownedSequenceNr;
+        return new AppliedEvent<>(event, readBack, after, isDeleted(after), isInPlace);
+    }
+
+    private State callEventHandler(State state, NumberedEvent stored, boolean isPrivate) {
+        setSequenceNr(stored.sequenceNr());
+        isApplying = true;
+        try {
+            State after = state;
+            for (Event event : eventsOf(stored)) {
+                after = isPrivate ? isolation.applyInPlace(after, event) : isolation.apply(after, event);
+            }
+            return after;
+        } finally {
+            isApplying = false;
+        }
+    }
+
+    /** Applies events of a single actor that were just read from the log. */
+    public State applyAll(State state, List<Event> events) {
+        return isolation.applyAll(state, events);
+    }
+
+    /** Returns whether its event handler is running. */
+    public boolean isApplying() {
+        return isApplying;
+    }
+
+    /** Returns the state before the first event. */
+    public State emptyState() {
+        return isolation.emptyState;
+    }
+
+    /** Returns whether an entity in {@code state} is deleted. */
+    public boolean isDeleted(@Nullable State state) {
+        return state != null && finalStates != null && finalStates.isDeleted(state);
+    }
+
+    /** Returns whether nothing looks at a state once the next event has been applied to it. */
+    public boolean mayChangeInPlace() {
+        return isPersistentBehavior() && !isDurableState() && !hasTimers() && finalStates == null;
+    }
+
+    /** Returns a copy of the state of {@code life}, which the handlers change in place from now on. */
+    public State own(Life<State> life) {
+        ownedSequenceNr = life.sequenceNr();
+        return isolation.own(life.state());
+    }
+
+    /** Returns whether there is an owned state that differs from the one after event {@code sequenceNr}, as after a failed handler. */
+    public boolean hasChangesAfter(long sequenceNr) {
+        return ownedSequenceNr != NOT_OWNED && ownedSequenceNr != sequenceNr;
+    }
+
+    /** Abandons the owned state. */
+    public void disown() {
+        ownedSequenceNr = NOT_OWNED;
+        isolation.disown();
+    }
+
+    /** Returns whether the behavior ever has timers. */
+    public boolean hasTimers() {
+        return isolation.declared.hasTimers();
+    }
+
+    /** Returns the timers that are active in {@code state}. */
+    public Timers<Command> timers(State state) {
+        return Inside.timers(behavior, hasTimers() ? isolation.forCallback(state) : state);
+    }
+
+    /** Returns whether it is a {@link PersistentBehavior}, which relies on the metadata of its events. */
+    public boolean isPersistentBehavior() {
+        return storedForm != null;
+    }
+
+    /** Returns whether its events are its states. */
+    public boolean isDurableState() {
+        return DurableStateBehavior.class.isAssignableFrom(behavior.getClass());
+    }
+
+    /** Sets the sequence number that the next call of a handler sees. */
+    public void setSequenceNr(long sequenceNr) {
+        if (storedForm != null) {
+            storedForm.setSequenceNr(sequenceNr);
+        }
+    }
+
+    /** Returns the stored form of {@code event}. */
+    public NumberedEvent toStored(Event event, long sequenceNr, String defaultPersistenceId) {
+        return storedForm == null
+                ? NumberedEvent.of(sequenceNr, event)
+                : storedForm.toStored(event, sequenceNr, defaultPersistenceId);
+    }
+
+    /** Returns the events that the event handler gets for {@code stored}. */
+    @SuppressWarnings("unchecked")
+    public List<Event> eventsOf(NumberedEvent stored) {
+        return storedForm == null ? List.of((Event) stored.event()) : storedForm.eventsOf(stored);
+    }
+
+    /** Returns the stored form of {@code state}. */
+    public Object toSnapshot(State state) {
+        return storedForm == null ? state : storedForm.toSnapshot(state);
+    }
+
+    /** Returns the state whose stored form is {@code stored}. */
+    @SuppressWarnings({"unchecked", "NullAway"}) // A behavior's state may be null, like its empty state.
+    public State fromSnapshot(Object stored) {
+        return storedForm == null ? (State) stored : storedForm.fromSnapshot(stored);
+    }
+
+    /** Returns the declared class of the state, or {@code Object} if the behavior's class does not name one. */
+    public Class<?> stateClass() {
+        return BehaviorSerializabilityCheck.stateClass(behavior.getClass());
+    }
+
+    /** See {@link PersistentBehavior#stashCapacity()}. */
+    public Optional<Integer> stashCapacity() {
+        return storedForm == null ? Optional.empty() : storedForm.stashCapacity();
+    }
+
+    /** Returns the signal types that it handles. */
+    public List<Class<?>> signals() {
+        return signalHandler == null ? List.of() : Inside.signals(signalHandler);
+    }
+
+    /** Delivers a signal with the committed {@code state}, and returns whether the behavior has a handler for it. */
+    public boolean signal(State state, Signal signal) {
+        return signalHandler != null && Inside.offer(signalHandler, state, signal);
+    }
+}

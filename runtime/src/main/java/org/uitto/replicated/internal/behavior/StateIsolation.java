@@ -1,0 +1,161 @@
+package org.uitto.replicated.internal.behavior;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.copy.ChangeDetector;
+import org.uitto.replicated.internal.copy.Immutability;
+
+/**
+ * Decides which object the code of one behavior gets for a state: the state itself, or a private copy. A replica holds several versions
+ * of a state, and assumes that none of them changes. Not thread-safe.
+ */
+@SuppressWarnings("ReferenceEquality") // A state that needs no copy is the identical object.
+final class StateIsolation<Event, State> {
+    final MutableStateCopier copier;
+    final BehaviorDeclarations declared;
+    final State emptyState;
+    private final ReplicatedBehavior<?, Event, State> behavior;
+    private final EventHandler<State, Event> eventHandler;
+
+    /** The empty state, until the behavior turns out to create a new one each time. */
+    private @Nullable State empty;
+
+    /** The state that handlers may change in place, because nothing else refers to it. */
+    private @Nullable State owned;
+
+    /** An immutable state with long persistent collections, which saves scanning them in its successors. */
+    private @Nullable State scanned;
+
+    StateIsolation(ReplicatedBehavior<?, Event, State> behavior, MutableStateCopier copier) {
+        this.behavior = behavior;
+        this.copier = copier;
+        this.declared = BehaviorDeclarations.of(behavior);
+        this.eventHandler = Inside.eventHandler(behavior);
+        this.emptyState = Inside.emptyState(behavior);
+        this.empty = emptyState;
+    }
+
+    /** Applies a copy of {@code event} to a state that the caller may change. */
+    State applyInPlace(State state, Event event) {
+        return eventHandler.apply(state, copier.copyOfEvent(event, declared.event()));
+    }
+
+    /** Calls {@code code}, which uses the constant empty {@code state}. Empty if that must be repeated with a copy. */
+    <T> Optional<T> withConstant(State state, Supplier<T> code) {
+        return ChangeDetector.unlessChanged(state, declared.state(), declared.changedConstant(), code);
+    }
+
+    /** Calls a pure function with a state, which it cannot change. */
+    Object compute(State state, Function<State, Object> function) {
+        Optional<Object> result =
+                isConstant(state) ? withConstant(state, () -> function.apply(state)) : Optional.empty();
+        return result.isPresent() ? result.get() : function.apply(forCall(state, null));
+    }
+
+    /** Calls a side effect exactly once with a state, which it cannot change. */
+    void run(State state, Consumer<State> callback) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        if (isConstant(state)) {
+            var unused = withConstant(state, () -> {
+                hasRun.set(true);
+                callback.accept(state);
+                return true;
+            });
+        }
+        if (!hasRun.get()) {
+            callback.accept(forCall(state, null));
+        }
+    }
+
+    State forCall(State state, @Nullable Object message) {
+        if (owns(state)) {
+            return state;
+        }
+        if (scanned != null && state != null && Immutability.follows(state, scanned)) {
+            scanned = state;
+            return state;
+        }
+        State given = copier.forCall(state, declared.state(), message);
+        scanned = copier.hasScannedAtLength(state) ? state : null;
+        return given;
+    }
+
+    State forCallback(State state) {
+        return isConstant(state) ? state : forCall(state, null);
+    }
+
+    /** Handlers may recognize a constant empty state with {@code ==}, which a copy would defeat. Those that change it get copies. */
+    boolean isConstant(State state) {
+        if (state == null
+                || state != empty
+                || declared.state().isImmutable()
+                || state == declared.changedConstant().get()) {
+            return false;
+        }
+        empty = Inside.emptyState(behavior) == state ? state : null;
+        return empty != null;
+    }
+
+    private boolean isImmutable() {
+        return declared.state().isImmutable() && declared.event().isImmutable();
+    }
+
+    /** Returns the state after {@code event}. Changes neither argument, unless the state is owned. */
+    State apply(State state, Event event) {
+        if (isImmutable()) {
+            return eventHandler.apply(state, event);
+        } else if (owns(state)) {
+            State after = applyInPlace(state, event);
+            owned = after == empty ? null : after;
+            return after;
+        }
+        if (isConstant(state)) {
+            Optional<State> after = withConstant(state, () -> applyInPlace(state, event));
+            if (after.isPresent()) {
+                return after.get();
+            }
+        }
+        Event ownEvent = copier.copyOfEvent(event, declared.event());
+        State given = forCall(state, event);
+        return given == state
+                ? eventHandler.apply(state, ownEvent)
+                : copier.applyEvent(state, given, declared.state(), event, copy -> eventHandler.apply(copy, ownEvent));
+    }
+
+    /**
+     * Applies events that were just read from the log. The states between them are never used, so one copy of a large state
+     * serves all of them.
+     */
+    State applyAll(State state, List<Event> events) {
+        State current = state;
+        boolean isPrivate = false;
+        for (Event event : events) {
+            current = isPrivate ? eventHandler.apply(current, event) : apply(current, event);
+            isPrivate = copier.copiesLargeState() && current != empty;
+        }
+        return current;
+    }
+
+    /** Returns a copy of {@code state} that handlers get as it is, like the states that follow from it. */
+    State own(State state) {
+        State copy = state == null ? state : copier.copy(state, declared.state());
+        owned = copy;
+        return copy;
+    }
+
+    void disown() {
+        owned = null;
+    }
+
+    boolean owns(State state) {
+        return state != null && state == owned;
+    }
+}

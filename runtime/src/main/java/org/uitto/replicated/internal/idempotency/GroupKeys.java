@@ -1,0 +1,117 @@
+package org.uitto.replicated.internal.idempotency;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
+import org.uitto.replicated.internal.machine.RowHost;
+import org.uitto.replicated.internal.machine.RowsChanged;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.tracing.CommandTracer.Call;
+
+/** The idempotency keys of one replica. Only the leader runs this code: the others just apply its row changes. Not thread-safe. */
+public final class GroupKeys {
+    public static final String EXPIRY_SETTING = "uitto.idempotency.expire-after";
+
+    private final RowHost host;
+    private final EntityAddressing entities;
+    private final StateMachineContext context;
+
+    // Null unless this node leads. The handler is created on first use.
+    private @Nullable Mailboxes<Object> mailboxes;
+    private @Nullable KeyHandler keys;
+
+    public GroupKeys(RowHost host, EntityAddressing entities, StateMachineContext context) {
+        this.host = host;
+        this.entities = entities;
+        this.context = context;
+    }
+
+    private KeyHandler keys() {
+        if (keys == null) {
+            keys = new KeyHandler(context, Objects.requireNonNull(mailboxes));
+        }
+        return keys;
+    }
+
+    /** The use of a key by one command. */
+    public final class Use {
+        /** The command for the application's machine; null if {@link #answer} is all there is to do. */
+        public final @Nullable Object command;
+
+        private final KeyHandler.@Nullable Call call;
+        private final boolean isInternal;
+
+        private Use(@Nullable Object command, KeyHandler.@Nullable Call call, boolean isInternal) {
+            this.command = command;
+            this.call = call;
+            this.isInternal = isInternal;
+        }
+
+        /** Returns the steps that answer the command without the application's machine. */
+        public List<Step> answer() {
+            return call != null
+                    ? Objects.requireNonNull(call.keyed.repeat())
+                    : List.of(
+                            new Step.Unhandled(
+                                    "Idempotency keys need protocol version 4. Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
+        }
+
+        /** Adds the key to {@code decision}, if the handler has taken the command. */
+        public Decision<Object, Object> record(Decision<Object, Object> decision) {
+            if (!decision.isConsumed()) {
+                return decision;
+            }
+            Decision<Object, Object> recorded = Objects.requireNonNull(call).record(decision, host);
+            // A client's new key counts as growth, unless its command shrinks the state or is exempt.
+            return isInternal
+                    ? recorded
+                    : recorded.withGrowth(() ->
+                            decision.events().isEmpty() || decision.growth().getAsInt() >= 0 ? 1 : -1);
+        }
+    }
+
+    /** Looks up the key of {@code command}, whose message is {@code keyed}. Throws if it was used for a different command. */
+    public Use check(Object state, Object command, KeyedCommand keyed) {
+        if (!context.hasFourthVersion()) {
+            return new Use(null, null, false);
+        }
+        String id = Objects.requireNonNullElse(entities.addresseeOf(command), "");
+        KeyHandler.Call call = keys().new Call(host.rowsOf(state), host.sliceOf(id), id, keyed);
+        if (id.isEmpty()) {
+            return new Use(call.keyed.repeat() == null ? call.keyed.message() : null, call, false);
+        }
+        // An entity sees a repeat too, because it may have to remove it from its stash.
+        return new Use(host.withMessage(command, call.keyed), call, host.isInternal(command));
+    }
+
+    public Decision<Object, Object> run(Object state, KeyTask task) {
+        return new RowsChanged(task.changes().apply(host.rowsOf(state))).appendTo(Decision.none(state), host);
+    }
+
+    /** Returns the task that removes the next keys of an entity before its erasure; null if it has none. */
+    public @Nullable KeyTask beforeErasure(Object state, String entityId) {
+        return keys().remover.clear(host.rowsOf(state), host.sliceOf(entityId), entityId);
+    }
+
+    @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.
+    public void onNotice(Object state, ReplicaNotice notice) {
+        if (notice instanceof ReplicaNotice.Elected elected) {
+            mailboxes = (Mailboxes<Object>) elected.mailboxes();
+            keys = null;
+        } else if (notice instanceof ReplicaNotice.Signaled signaled) {
+            if (signaled.signal() instanceof ReplicaSignal.LeadershipLost) {
+                mailboxes = null;
+                keys = null;
+            } else if (mailboxes != null && !host.rowsOf(state).isEmpty()) {
+                keys().remover.scheduleSweep(host.rowsOf(state));
+            }
+        }
+    }
+}

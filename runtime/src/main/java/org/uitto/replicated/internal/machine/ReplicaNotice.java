@@ -1,0 +1,26 @@
+package org.uitto.replicated.internal.machine;
+
+import java.util.List;
+import org.uitto.log.Lineage;
+import org.uitto.replicated.ReplicaSignal;
+
+/** What a replica tells its {@link StateMachine}. A notice changes no state, except through the commands that it causes. */
+public sealed interface ReplicaNotice {
+    /** A signal for the application, with the committed state. */
+    record Signaled(ReplicaSignal signal) implements ReplicaNotice {}
+
+    /** This node has been elected. Precedes the signal {@code LeadershipGained}. */
+    record Elected(Mailboxes<?> mailboxes) implements ReplicaNotice {}
+
+    /** The leader has accepted the events of a command, and proposes them. Comes with the speculative state after them. */
+    record Proposed(List<?> events) implements ReplicaNotice {}
+
+    /** A command from {@link Mailboxes#add} was rejected, for a reason that may pass if it {@code isTemporary}. */
+    record Rejected(Object command, String reason, boolean isTemporary) implements ReplicaNotice {}
+
+    /** The replica has terminated while it was the leader. */
+    record Stopped() implements ReplicaNotice {}
+
+    /** See {@link LineageAware}. */
+    record LineageChanged(Lineage lineage) implements ReplicaNotice {}
+}

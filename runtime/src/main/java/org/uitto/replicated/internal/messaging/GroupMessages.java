@@ -1,0 +1,224 @@
+package org.uitto.replicated.internal.messaging;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Reply;
+import org.uitto.log.GroupId;
+import org.uitto.log.Lineage;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.Decisions;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
+import org.uitto.replicated.internal.machine.RowHost;
+import org.uitto.replicated.internal.machine.RowHost.Slices;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+
+/** The durable messages of one replica. Only the leader runs this code: the others just apply its row changes. Not thread-safe. */
+public final class GroupMessages {
+    /**
+     * The place of the replica in its cluster.
+     *
+     * @param proxies returns this node's proxy for any group
+     */
+    public record Setup(GroupId group, NodeId self, Function<GroupId, ActorRef<Object>> proxies) {}
+
+    /** A message that has been taken from the inbox. */
+    public static final class Received {
+        /** The command that passes it to its receiver. */
+        public final Object command;
+
+        /** Has the removal from the inbox, which is committed with the receiver's events. */
+        final MessageTable table;
+
+        /** Has its number in the inbox. */
+        final Message message;
+
+        Received(Object command, MessageTable table, Message message) {
+            this.command = command;
+            this.table = table;
+            this.message = message;
+        }
+    }
+
+    private final RowHost host;
+    private final EntityAddressing entities;
+    private final StateMachineContext context;
+    private final Setup setup;
+    private final BiFunction<Object, Object, Object> eventHandler;
+    private Lineage lineage = Lineage.UNKNOWN;
+
+    // Null unless this node leads.
+    private @Nullable Mailboxes<Object> mailboxes;
+    private @Nullable MessageHandler leader;
+
+    /** @param eventHandler applies an event that removes a message from a stash */
+    public GroupMessages(
+            RowHost host,
+            EntityAddressing entities,
+            StateMachineContext context,
+            Setup setup,
+            BiFunction<Object, Object, Object> eventHandler) {
+        this.host = host;
+        this.entities = entities;
+        this.context = context;
+        this.setup = setup;
+        this.eventHandler = eventHandler;
+    }
+
+    private MessageTable tableOf(Object state) {
+        return new MessageTable(host.rowsOf(state), host.slicesOf(state).orElse(Slices.ALL));
+    }
+
+    private MessageHandler leader() {
+        return Objects.requireNonNull(leader);
+    }
+
+    /** Returns whether {@code command} concerns only the messages, and reaches no handler of the application. */
+    public static boolean isRequest(Object command) {
+        return command instanceof MessageCommand || command instanceof MessagingContext.Task;
+    }
+
+    /** Returns whether {@code command} asks for the next message of a receiver; see {@link #take}. */
+    public static boolean isDelivery(Object command) {
+        return command instanceof InboxDispatcher.Next;
+    }
+
+    /** Handles a {@linkplain #isRequest request}. At the memory limit, a group accepts no messages, but handles those that it has. */
+    public Decision<Object, Object> handleRequest(Object state, Object command) {
+        MessageTable table = tableOf(state);
+        Decision<Object, Object> decision = Decision.none(state);
+        if (command instanceof MessagingContext.Task task) {
+            task.action().accept(table);
+        } else {
+            decision = Decisions.of(state, leader().onRequest(state, table, (MessageCommand) command), eventHandler);
+        }
+        return table.toEvent()
+                .appendTo(command instanceof MessageCommand.Deliver ? decision.withGrowth(() -> 1) : decision, host);
+    }
+
+    /** Returns the message of a {@linkplain #isDelivery delivery}; null if none is due. */
+    public @Nullable Received take(Object state, Object command) {
+        return leader().take(tableOf(state), (InboxDispatcher.Next) command);
+    }
+
+    /**
+     * Adds the changes of the outbox and the inbox to the decision of the application's machine.
+     *
+     * @param received the message that {@code command} has delivered, if any
+     */
+    public Decision<Object, Object> complete(
+            Object state, Object command, @Nullable Received received, Decision<Object, Object> own) {
+        if (host.rowsOf(state).isEmpty() && own.messages().isEmpty()) {
+            return own;
+        } else if (received != null && own.unhandledReason() != null) {
+            throw new IllegalStateException(own.unhandledReason());
+        }
+        MessageTable table = received == null ? tableOf(state) : received.table;
+        Decision<Object, Object> decision = received == null ? own : own.withGrowth(Decision.EXEMPT);
+        String erased = host.erasedBy(command);
+        if (erased == null) {
+            decision = decision.andEvents(
+                    leader().followStashes(table, own.events(), received == null ? null : received.message),
+                    eventHandler);
+        } else {
+            leader().eraser.erase(table, erased, host.sliceOf(erased));
+        }
+        if (!own.messages().isEmpty()) {
+            if (host.slicesOf(state).isEmpty()) {
+                throw new IllegalStateException(
+                        "The entities of " + setup.group().value()
+                                + " are about to be spread over several groups. Retry the command through ClusterSharding.entityRefFor.");
+            }
+            String senderId = Objects.requireNonNullElse(entities.addresseeOf(command), "");
+            leader().send(table, senderId, own.messages(), received != null || host.isInternal(command));
+            decision = decision.withoutMessages();
+        }
+        return table.toEvent().appendTo(decision, host);
+    }
+
+    /** Serves a read that concerns the messages; returns null for any other. */
+    public @Nullable Decision<Object, Object> read(Object state, Object command) {
+        if (command instanceof MessageCommand.GetStatus query) {
+            return reply(
+                    state,
+                    query.replyTo(),
+                    MessageAdministration.statusOf(
+                            tableOf(state), context.clock().getAsLong(), List.of()));
+        } else if (command instanceof MessageCommand.GetRoutes query) {
+            return reply(
+                    state,
+                    query.replyTo(),
+                    new MessageCommand.Routes(host.routesOf(state, setup.group().value())));
+        } else if (command instanceof MessageCommand.GetPeers query) {
+            MessageTable table = tableOf(state);
+            return reply(
+                    state,
+                    query.replyTo(),
+                    new MessageCommand.Peers(
+                            table.peers(),
+                            table.erasing(query.erasedId()).findAny().isPresent()));
+        }
+        return null;
+    }
+
+    private static <Reply> Decision<Object, Object> reply(Object state, ActorRef<Reply> replyTo, Reply message) {
+        return Decision.of(state, List.of(new Step.Reply(replyTo.unsafeUpcast(), message)));
+    }
+
+    /** Returns a command that makes the erasure of an entity wait for the messages that it has sent; null if it need not wait. */
+    public @Nullable Object beforeErasure(Object state, String entityId) {
+        // Any prerequisite returns the erasure to its mailbox, which the eraser holds.
+        return leader().eraser.delaysErasure(tableOf(state), entityId) ? new MessagingContext.Task(table -> {}) : null;
+    }
+
+    @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.
+    public void onNotice(Object state, ReplicaNotice notice) {
+        if (notice instanceof ReplicaNotice.Signaled signaled) {
+            onSignal(state, signaled.signal());
+        } else if (notice instanceof ReplicaNotice.Elected elected) {
+            mailboxes = (Mailboxes<Object>) elected.mailboxes();
+        } else if (notice instanceof ReplicaNotice.Rejected rejected
+                && rejected.command() instanceof InboxDispatcher.Next next) {
+            leader().dispatcher.onRejected(next, rejected.reason(), rejected.isTemporary());
+        } else if (notice instanceof ReplicaNotice.Stopped) {
+            endLeadership();
+        } else if (notice instanceof ReplicaNotice.LineageChanged changed) {
+            lineage = changed.lineage();
+            if (leader != null) {
+                leader.checkForGaps();
+            }
+        }
+    }
+
+    private void onSignal(Object state, ReplicaSignal signal) {
+        if (signal instanceof ReplicaSignal.LeadershipGained gained) {
+            MessagingContext ofTerm = new MessagingContext(
+                    setup,
+                    context,
+                    Objects.requireNonNull(mailboxes),
+                    gained.term(),
+                    host.nameOf(setup.group().value()));
+            leader = new MessageHandler(ofTerm, host, () -> lineage, tableOf(state));
+        } else if (signal instanceof ReplicaSignal.LeadershipLost) {
+            endLeadership();
+        } else if (leader != null && !host.rowsOf(state).isEmpty()) {
+            leader.onCommitted(tableOf(state));
+        }
+    }
+
+    private void endLeadership() {
+        if (leader != null) {
+            leader.end();
+        }
+        leader = null;
+        mailboxes = null;
+    }
+}

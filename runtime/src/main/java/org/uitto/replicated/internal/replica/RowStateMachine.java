@@ -1,0 +1,200 @@
+package org.uitto.replicated.internal.replica;
+
+import static org.uitto.replicated.internal.machine.ActorWithRows.rewrap;
+import static org.uitto.replicated.internal.machine.ActorWithRows.unwrap;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.idempotency.GroupKeys;
+import org.uitto.replicated.internal.idempotency.KeyTask;
+import org.uitto.replicated.internal.machine.ActorWithRows;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
+import org.uitto.replicated.internal.machine.RowHost;
+import org.uitto.replicated.internal.machine.RowsChanged;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.messaging.GroupMessages;
+import org.uitto.replicated.internal.messaging.MessageCommand;
+
+/**
+ * Adds idempotency keys and durable messages to the state machine of an application. Both are rows in the group's state. The leader
+ * decides their changes together with each command, and logs them as {@link RowsChanged}, which the application's machine never sees.
+ */
+final class RowStateMachine implements StateMachine<Object, Object, Object> {
+    private final StateMachine<Object, Object, Object> machine;
+    private final RowHost host;
+    private final GroupKeys keys;
+    private final GroupMessages messages;
+
+    @SuppressWarnings("unchecked") // It receives only its own commands, events and states.
+    private RowStateMachine(
+            StateMachineDefinition<?, ?, ?> definition, StateMachineContext context, GroupMessages.Setup setup) {
+        this.machine = (StateMachine<Object, Object, Object>) definition.create(context);
+        this.host = definition.rowHost();
+        this.keys = new GroupKeys(host, machine.addressing(), context);
+        this.messages = new GroupMessages(
+                host, machine.addressing(), context, setup, (state, event) -> apply(state, List.of(event)));
+    }
+
+    @SuppressWarnings("unchecked") // A replica only passes these values back to its state machine.
+    static <Command, Event, State> StateMachine<Command, Event, State> create(
+            StateMachineDefinition<Command, Event, State> definition,
+            StateMachineContext context,
+            GroupMessages.Setup setup) {
+        return (StateMachine<Command, Event, State>) new RowStateMachine(definition, context, setup);
+    }
+
+    @Override
+    public Decision<Object, Object> handle(Object state, Object command) {
+        if (command instanceof KeyTask task) {
+            return keys.run(state, task);
+        } else if (GroupMessages.isRequest(command)) {
+            return messages.handleRequest(state, command);
+        } else if (!GroupMessages.isDelivery(command)) {
+            return messages.complete(state, command, null, handleInMachine(state, command));
+        }
+        GroupMessages.Received received = messages.take(state, command);
+        return received == null
+                ? Decision.none(state)
+                : messages.complete(state, received.command, received, handleInMachine(state, received.command));
+    }
+
+    /** Passes a command to the application's machine, and records its idempotency key if it has one. */
+    private Decision<Object, Object> handleInMachine(Object state, Object command) {
+        if (!(host.messageIn(command) instanceof KeyedCommand keyed)) {
+            return withRowsOf(state, machine.handle(unwrap(state), command));
+        }
+        GroupKeys.Use use = keys.check(state, command, keyed);
+        return use.command == null
+                ? Decision.of(state, use.answer())
+                : use.record(withRowsOf(state, machine.handle(unwrap(state), use.command)));
+    }
+
+    private static Decision<Object, Object> withRowsOf(Object before, Decision<Object, Object> own) {
+        return before instanceof ActorWithRows ? own.withEvents(own.events(), rewrap(before, own.state())) : own;
+    }
+
+    @Override
+    public Decision<Object, Object> read(Object state, Object command) {
+        Decision<Object, Object> decision = Objects.requireNonNullElseGet(
+                messages.read(state, command), () -> machine.read(unwrap(state), command));
+        if (!decision.messages().isEmpty()) {
+            throw new IllegalStateException("A read cannot send a durable message. Send the command with ask or tell.");
+        }
+        return decision;
+    }
+
+    @Override
+    public Object apply(Object state, List<Object> events) {
+        Object after = state;
+        int first = 0;
+        for (int i = 0; i < events.size(); i++) {
+            if (events.get(i) instanceof RowsChanged changed) {
+                after = changed.applyTo(applyOwn(after, events.subList(first, i)), host);
+                first = i + 1;
+            }
+        }
+        return applyOwn(after, first == 0 ? events : events.subList(first, events.size()));
+    }
+
+    private Object applyOwn(Object state, List<Object> events) {
+        return events.isEmpty() ? state : rewrap(state, machine.apply(unwrap(state), events));
+    }
+
+    /** An erasure waits for the entity's messages and keys. A message waits for the same as any command of its receiver. */
+    @Override
+    public @Nullable Object prerequisite(Object state, Object command) {
+        if (command instanceof KeyTask) {
+            return null;
+        } else if (command instanceof EntityAddressing.Addressed own) {
+            return own.entityId().isEmpty()
+                    ? null
+                    : machine.prerequisite(unwrap(state), host.commandFor(own.entityId(), own));
+        }
+        String erased = host.erasedBy(command);
+        Object first = erased == null ? null : messages.beforeErasure(state, erased);
+        first = erased == null || first != null ? first : keys.beforeErasure(state, erased);
+        return first != null ? first : machine.prerequisite(unwrap(state), command);
+    }
+
+    /** The rejection of a query for the peers would make an erasure skip them. */
+    @Override
+    public boolean isAllowedInDispute(Object state, Object command, boolean isRead) {
+        return (isRead && command instanceof MessageCommand.GetPeers)
+                || machine.isAllowedInDispute(unwrap(state), command, isRead);
+    }
+
+    @Override
+    public void onNotice(Object state, ReplicaNotice notice) {
+        messages.onNotice(state, notice);
+        keys.onNotice(state, notice);
+        machine.onNotice(unwrap(state), notice);
+    }
+
+    /** A single actor's snapshot and checksum are those of any value, here that of its state with its rows. */
+    @Override
+    public Optional<Object> snapshot(Object state) {
+        return machine.snapshot(state);
+    }
+
+    @Override
+    public Object restore(Object snapshot) {
+        return machine.restore(snapshot);
+    }
+
+    @Override
+    public Optional<Checksum> checksum(Object state) {
+        return machine.checksum(state);
+    }
+
+    @Override
+    public Object emptyState() {
+        return machine.emptyState();
+    }
+
+    @Override
+    public Optional<CompletionStage<?>> load() {
+        return machine.load();
+    }
+
+    @Override
+    public EntityAddressing addressing() {
+        return machine.addressing();
+    }
+
+    @Override
+    public @Nullable StateStore<Object> store() {
+        return machine.store();
+    }
+
+    @Override
+    public Timers<Object> timers(Object state) {
+        return machine.timers(unwrap(state));
+    }
+
+    @Override
+    public Iterator<Optional<Object>> timerCorrections(Object state) {
+        return machine.timerCorrections(unwrap(state));
+    }
+
+    @Override
+    public boolean isMemoryExhaustedBy(int count) {
+        return machine.isMemoryExhaustedBy(count);
+    }
+
+    @Override
+    public FailedEntities failures(Object state) {
+        return machine.failures(unwrap(state));
+    }
+}

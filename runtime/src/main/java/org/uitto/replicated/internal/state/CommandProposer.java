@@ -1,0 +1,359 @@
+package org.uitto.replicated.internal.state;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.SizeLimit;
+import org.uitto.log.EntryKind;
+import org.uitto.log.Payloads;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.replicated.internal.codec.RejectedCommandLogger;
+import org.uitto.replicated.internal.codec.RoundTripCheck;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
+import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
+import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
+import org.uitto.replicated.internal.protocol.SessionReplyCache;
+import org.uitto.replicated.internal.session.CommandEntry;
+import org.uitto.replicated.internal.session.CommandOrigin;
+import org.uitto.replicated.internal.session.Deduplicator;
+import org.uitto.replicated.internal.session.LeaderSession;
+import org.uitto.replicated.internal.session.ReadOnlyResult;
+import org.uitto.replicated.internal.session.ReadOnlyResults;
+import org.uitto.replicated.internal.session.SessionEntry;
+import org.uitto.replicated.internal.state.HandledCommand.Proposed;
+import org.uitto.replicated.internal.state.HandledCommand.Unconfirmed;
+import org.uitto.replicated.internal.state.LeaderTermState.LeadershipSetup;
+
+/**
+ * Asks the state machine for the decision of one command at a time, and turns it into a log entry, a result that waits for a leadership
+ * confirmation, or a rejection. Holds the speculative state of one term. Not thread-safe.
+ */
+final class CommandProposer<Command, Event, State> {
+    /** An upper bound for a command entry without its reply and events. */
+    private static final int MAX_HEADER_BYTES = 48;
+
+    /** Above this size, waiting until a proxy has its read-only results is cheaper than logging them. */
+    private static final int MAX_LOGGED_RESULT_BYTES = 256 * 1024;
+
+    /** The state after all handled commands, including the uncommitted ones. */
+    State speculative;
+
+    private final StateMachine<Command, Event, State> machine;
+    private final EntityAddressing entities;
+    private final LeadershipSetup setup;
+    private final GroupTime time;
+    private final Deduplicator deduplicator;
+    private final CommandMailboxes<Command> mailboxes;
+    private final PendingEffects<Event, State> waiting;
+    private final LeadershipConfirmations confirmations;
+    private final SlowHandlerLogger slowHandlers;
+    private final RejectedCommandLogger rejections;
+    private final CommandEntryWriter entries;
+    private final ReadOnlyResult.ReplySerializer replySerializer = this::serializeReadOnlyReply;
+
+    /** The entries that the commands of the current batch propose. */
+    private Payloads.Builder proposals = new Payloads.Builder();
+
+    CommandProposer(
+            State speculative,
+            StateMachine<Command, Event, State> machine,
+            LeadershipSetup setup,
+            GroupTime time,
+            Deduplicator deduplicator,
+            CommandMailboxes<Command> mailboxes,
+            PendingEffects<Event, State> waiting,
+            LeadershipConfirmations confirmations,
+            SlowHandlerLogger slowHandlers) {
+        this.speculative = speculative;
+        this.machine = machine;
+        this.entities = machine.addressing();
+        this.setup = setup;
+        this.time = time;
+        this.deduplicator = deduplicator;
+        this.mailboxes = mailboxes;
+        this.waiting = waiting;
+        this.confirmations = confirmations;
+        this.slowHandlers = slowHandlers;
+        this.rejections = new RejectedCommandLogger(setup.context()::getLog);
+        this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
+    }
+
+    void proposeSession(SessionEntry opening) {
+        proposals.add(EntryKind.SESSION_OPENED, opening.toBytes());
+    }
+
+    /** Marks the place of a reply that an earlier leader has stored, for the side effects that follow. */
+    void markRepeated(CommandOrigin origin, @Nullable String entityId) {
+        ReadOnlyResult none = new ReadOnlyResult(origin, null, null, replySerializer);
+        addPending(new Unconfirmed<>(none, entityId, noChange(), confirmations.awaitQuorum()).asRepeated());
+    }
+
+    private Decision<Event, State> noChange() {
+        return Decision.none(speculative);
+    }
+
+    /** Runs the command handler. Returns false if its decision is discarded, because the command has to wait in its session. */
+    boolean runHandler(QueuedCommand<Command> queued) {
+        LeaderSession session = queued.session;
+        CommandOrigin origin = queued.origin;
+        Command command = queued.command;
+        String entityId = queued.entityId;
+        Command prerequisite = machine.prerequisite(speculative, command);
+        if (prerequisite != null) {
+            mailboxes.enqueue(queued, true);
+            mailboxes.addFirst(prerequisite);
+            return true;
+        }
+        mailboxes.onHandling(queued);
+        Rejection rejection;
+        try {
+            Decision<Event, State> decision = machine.handle(speculative, command);
+            if (!decision.events().isEmpty()) {
+                return propose(queued, decision);
+            } else if (session == null || !EffectRunner.hasSideEffects(origin, decision)) {
+                awaitConfirmation(session, resultOf(origin, decision), entityId, decision);
+            } else if (logOutdatedResults(session, queued, decision)) {
+                // The entry keeps the next leader from repeating the side effects.
+                ReadOnlyResult result = resultOf(origin, decision);
+                log(result, entityId, decision, result.toResult(CommandResult.ANY_ATTEMPT));
+            } else {
+                return false;
+            }
+            return true;
+        } catch (SlicesMovedException e) {
+            rejection = e.rejection();
+        } catch (ReplicationException.IdempotencyKeyReused e) {
+            rejection = new Rejection(ErrorCode.KEY_REUSED, String.valueOf(e.getMessage()));
+        } catch (ReplicationException.AlreadyHandled e) {
+            rejection = new Rejection(ErrorCode.ALREADY_HANDLED, String.valueOf(e.getMessage()));
+        } catch (ReplicationException.OutboxFull e) {
+            rejection = new Rejection(ErrorCode.OUTBOX_FULL, String.valueOf(e.getMessage()));
+        } catch (CodecException | RoundTripCheck.RoundTripException e) {
+            rejections.logRejection(command, "cannot be replicated", e);
+            rejection = Rejection.of(String.valueOf(e.getMessage()));
+        } catch (Throwable thrown) { // Crashing would not help, because the next leader would get the same command.
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
+            rejections.logRejection(command, "was not handled: its handler failed", e);
+            rejection = Rejection.of("Its handler failed: " + ApplicationExceptionPolicy.describe(e));
+        } finally {
+            slowHandlers.check("the command or event handler of", entities.unwrap(command), entityId);
+        }
+        reject(queued, rejection);
+        return true;
+    }
+
+    /**
+     * Rejects a command. The rejection is sent only after leadership is confirmed, because an earlier attempt may be in
+     * another node's log, and would take effect if that node became leader.
+     */
+    void reject(@Nullable LeaderSession session, CommandOrigin origin, @Nullable String entityId, Rejection reason) {
+        awaitConfirmation(session, new ReadOnlyResult(origin, null, reason, replySerializer), entityId, noChange());
+    }
+
+    void reject(QueuedCommand<Command> queued, Rejection reason) {
+        if (queued.session == null) {
+            boolean isTemporary = reason.code() == ErrorCode.MEMORY_LIMIT || reason.code() == ErrorCode.OUTBOX_FULL;
+            queued.origin.handling().ended("rejected");
+            machine.onNotice(speculative, new ReplicaNotice.Rejected(queued.command, reason.message(), isTemporary));
+        } else {
+            reject(queued.session, queued.origin, queued.entityId, reason);
+        }
+    }
+
+    private void addPending(HandledCommand<Event, State> handled) {
+        waiting.add(handled);
+        if (handled.decision.hasBarrier()) {
+            mailboxes.hold(handled.entityId);
+        }
+    }
+
+    /** Computes the result of a command without events. */
+    private ReadOnlyResult resultOf(CommandOrigin origin, Decision<Event, State> decision) {
+        try {
+            Object reply = EffectRunner.replyFor(origin, decision);
+            String unhandled = reply == null ? decision.unhandledReason() : null;
+            return new ReadOnlyResult(
+                    origin, reply, unhandled == null ? null : Rejection.of(unhandled), replySerializer);
+        } catch (Throwable thrown) {
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
+            setup.context()
+                    .getLog()
+                    .error(
+                            "The function that computes the reply threw an exception, for a command that persisted no events",
+                            e);
+            return new ReadOnlyResult(
+                    origin,
+                    null,
+                    Rejection.of("Its reply function failed: " + ApplicationExceptionPolicy.describe(e)),
+                    replySerializer);
+        }
+    }
+
+    private ByteString serializeReadOnlyReply(Object reply, CommandOrigin origin) throws CodecException {
+        try {
+            return setup.limits().reply(reply, origin.header().acceptsChunks(), setup.codec());
+        } catch (CodecException | RoundTripCheck.RoundTripException e) {
+            if (!origin.isLocal()) {
+                setup.context().getLog().error("Cannot serialize a reply", e);
+            }
+            throw e;
+        }
+    }
+
+    /** Even a command without a reply waits, because a deposed leader may have ignored it on a stale state. */
+    private void awaitConfirmation(
+            @Nullable LeaderSession session,
+            ReadOnlyResult result,
+            @Nullable String entityId,
+            Decision<Event, State> decision) {
+        if (session != null) {
+            // Before version 4, the next leader cannot tell a harmless gap in the log from one that an earlier release
+            // has left.
+            session.results().add(result, setup.hasFourthVersion().getAsBoolean() ? entityId : null);
+        } else if (decision.steps().isEmpty() && !decision.hasBarrier()) {
+            return;
+        }
+        addPending(new Unconfirmed<>(result, entityId, decision, confirmations.awaitQuorum()));
+    }
+
+    /**
+     * Logs the results that a command would outdate; see {@link ReadOnlyResults}. Returns false if the command has to
+     * wait for their acknowledgement instead.
+     */
+    private boolean logOutdatedResults(
+            LeaderSession session, QueuedCommand<Command> queued, Decision<Event, State> decision)
+            throws CodecException {
+        CommandOrigin origin = queued.origin;
+        String entityId = queued.entityId;
+        List<ReadOnlyResult> outdated = session.results().outdatedBy(entityId, origin.number());
+        if (outdated.isEmpty()) {
+            return true;
+        }
+        long maxTotalBytes = origin.header().acknowledges() ? MAX_LOGGED_RESULT_BYTES : Long.MAX_VALUE;
+        // In a mailbox it would delay other clients, and a handler with a barrier may have acted.
+        boolean mayWait = !queued.hasLeftSession && !decision.hasBarrier();
+        if (mayWait && !ReadOnlyResults.canLog(outdated, maxStoredReplyBytes(), maxTotalBytes)) {
+            session.awaitAcknowledgement(
+                    outdated.get(outdated.size() - 1).origin().number());
+            return false;
+        }
+        for (ReadOnlyResult result : outdated) {
+            log(result, entityId, noChange(), null);
+            session.results().onLogged(result);
+        }
+        return true;
+    }
+
+    /** Logs the results of an entity that sends itself a command. One of their handlers may have caused it, and would do so again in a retry. */
+    private void logResultsOf(String entityId) throws CodecException {
+        for (LeaderSession session : deduplicator.senders()) {
+            for (ReadOnlyResult result : session.results().outdatedBy(entityId, Long.MAX_VALUE)) {
+                log(result, entityId, noChange(), null);
+                session.results().onLogged(result);
+            }
+        }
+    }
+
+    private int maxStoredReplyBytes() {
+        return setup.limits().events().maxBytes() - MAX_HEADER_BYTES;
+    }
+
+    /** Proposes an entry without events, which stores {@code result} in its session. */
+    private void log(
+            ReadOnlyResult result,
+            @Nullable String entityId,
+            Decision<Event, State> decision,
+            @Nullable CommandResult answer)
+            throws CodecException {
+        byte[] stored = result.toStored();
+        Optional<byte[]> reply = stored.length == 0
+                ? Optional.empty()
+                : Optional.of(
+                        stored.length > maxStoredReplyBytes() || result.mayContainErasedData()
+                                ? SessionReplyCache.evicted()
+                                : stored);
+        CommandEntry written = entries.write(result.origin(), time.millis(), List.of(), reply);
+        addPending(new Proposed<>(
+                result.origin(), entityId, decision, answer, written, entries.propose(written, proposals)));
+    }
+
+    /** Proposes the events of {@code decision}, or rejects the command. Returns false if it has to wait in its session. */
+    private boolean propose(QueuedCommand<Command> queued, Decision<Event, State> decision) throws CodecException {
+        LeaderSession session = queued.session;
+        CommandOrigin origin = queued.origin;
+        String entityId = queued.entityId;
+        List<Event> events = decision.events();
+        Optional<Rejection> lackOfMemory =
+                setup.memory() == null || !setup.memory().isReached()
+                        ? Optional.empty()
+                        : setup.memory().rejection(decision.growth().getAsInt());
+        if (lackOfMemory.isPresent()) {
+            reject(queued, lackOfMemory.get());
+            return true;
+        } else if (session != null && !logOutdatedResults(session, queued, decision)) {
+            return false;
+        } else if (session == null && entityId != null && decision.hasBarrier()) {
+            logResultsOf(entityId);
+        }
+        Object reply = EffectRunner.replyFor(origin, decision);
+        CommandEntry written = entries.write(
+                origin,
+                time.millis(),
+                events,
+                reply == null ? Optional.empty() : serializeReply(reply, origin, queued.command));
+        SizeLimit limit = setup.limits().eventsFor(origin, written.reply());
+        if (entries.lengthBytes() > limit.maxBytes()) {
+            reject(
+                    queued,
+                    Rejection.of("Its events and its reply have " + entries.lengthBytes() + " bytes or more; "
+                            + limit.inWords()));
+            return true;
+        }
+        machine.onNotice(decision.state(), new ReplicaNotice.Proposed(events));
+        speculative = decision.state();
+        for (Event event : events) {
+            if (entities.impactOf(event) != EntityAddressing.Impact.NONE) {
+                deduplicator.onErasure();
+            }
+        }
+        CommandResult result = origin.isLocal() && reply != null
+                ? new RepliedLocally(origin.number(), CommandResult.ANY_ATTEMPT, reply)
+                : CommandResult.ofCommitted(origin.number(), written.reply().orElse(new byte[0]));
+        addPending(new Proposed<>(origin, entityId, decision, result, written, entries.propose(written, proposals)));
+        return true;
+    }
+
+    /**
+     * Serializes a reply. Empty for an unserializable reply to a local caller that 0.1 would not have logged either.
+     */
+    private Optional<byte[]> serializeReply(Object reply, CommandOrigin origin, Command command) throws CodecException {
+        try {
+            return Optional.of(setup.codec().writeReply(reply, setup.limits().events()));
+        } catch (CodecException e) {
+            if (origin.isLocal() && ReplyTargets.returnedBy(command).isEmpty()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Removes and returns the entries proposed since the last call, for Raft to replicate. */
+    Optional<Payloads> takeProposals() {
+        if (proposals.count() == 0) {
+            return Optional.empty();
+        }
+        Payloads payloads = proposals.build();
+        proposals = new Payloads.Builder();
+        return Optional.of(payloads);
+    }
+}

@@ -1,0 +1,204 @@
+package org.uitto.replicated.internal.state;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.Omission;
+import org.uitto.log.EntryMetadata;
+import org.uitto.log.Lineage;
+import org.uitto.log.LogPosition;
+import org.uitto.log.NodeId;
+import org.uitto.log.internal.LineageFormat;
+import org.uitto.replicated.internal.codec.PerTermEventSchemas;
+import org.uitto.replicated.internal.codec.UnknownDataTracker;
+import org.uitto.replicated.internal.codec.UnknownDataTracker.Extent;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.session.CommandEntry;
+
+/**
+ * Reads the events of one log entry at a time, and records what this node's classes cannot represent during a rolling update. Not
+ * thread-safe.
+ */
+final class LogEventReader<Event, State> {
+    private static final byte[] NO_BYTES = {};
+
+    final ValueCodec codec;
+    final Consumer<Omission> partSkipper = this::skipPart;
+    UnknownDataTracker skipped = new UnknownDataTracker();
+
+    /** The last index of the log at startup. Entries up to it may have been written with other versions of the classes. */
+    long replayEndsAtIndex;
+
+    /** The remote leader whose classes write the next entries; empty if unknown. */
+    Optional<NodeId> leader = Optional.empty();
+
+    private final StateMachine<?, Event, State> machine;
+    private final EntityAddressing entities;
+    private final Consumer<Omission> omissionListener;
+    private final Input entry = new Input();
+
+    /** An event that is deserialized ahead of its turn, and the position after it in its entry. */
+    private record Decoded<Event>(Optional<Event> event, int endPosition) {}
+
+    private final Queue<Decoded<Event>> decoded = new ArrayDeque<>();
+
+    LogEventReader(StateMachine<?, Event, State> machine, ValueCodec codec, Consumer<Omission> omissionListener) {
+        this.machine = machine;
+        this.entities = machine.addressing();
+        this.codec = codec;
+        this.omissionListener = omissionListener;
+    }
+
+    /** Starts to read the entry of a command, and returns its header. */
+    CommandEntry open(byte[] array, int offset, int length) throws CodecException {
+        entry.setBuffer(array, offset, length);
+        return CommandEntry.read(entry);
+    }
+
+    /** Returns whether the open entry has another event. */
+    boolean hasNext() {
+        return !entry.end();
+    }
+
+    /** Reads the next event ahead of its turn, and keeps it for {@link #next}. */
+    void decodeAhead(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
+        decoded.add(new Decoded<>(decode(writtenAs, atIndex), entry.position()));
+    }
+
+    List<Event> decodedEvents() {
+        List<Event> events = new ArrayList<>(decoded.size());
+        decoded.forEach(each -> each.event().ifPresent(events::add));
+        return events;
+    }
+
+    void forgetDecoded() {
+        decoded.clear();
+    }
+
+    /** Returns the next event of the open entry; empty if it is skipped. */
+    Optional<Event> next(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
+        Decoded<Event> ahead = decoded.poll();
+        if (ahead == null) {
+            return decode(writtenAs, atIndex);
+        }
+        entry.setPosition(ahead.endPosition());
+        return ahead.event();
+    }
+
+    /** Reads the next event; empty if it comes from a newer version of the application. */
+    @SuppressWarnings("unchecked")
+    private Optional<Event> decode(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
+        int start = entry.position();
+        try {
+            return Optional.of((Event) codec.read(entry, writtenAs.schemas(), partSkipper));
+        } catch (CodecException e) {
+            // A class that a running leader knows indicates a rolling update: then this node should not lead.
+            boolean isFromNewerLeader = e.unknown().isPresent() && atIndex > replayEndsAtIndex;
+            Optional<Object> placeholder =
+                    isFromNewerLeader ? Optional.empty() : placeholder(entry, start, writtenAs.schemas());
+            if (placeholder.isEmpty()) {
+                skip(Extent.EVENTS, unknownIn(e, atIndex));
+            }
+            return (Optional<Event>) placeholder;
+        }
+    }
+
+    /** Offers the state machine the unreadable value between {@code start} and the position of {@code from}; see {@link ValueCodec} for its layout. */
+    private Optional<Object> placeholder(Input from, int start, ClassShapes writtenAs) {
+        Input value = new Input(from.getBuffer(), start, from.position() - start);
+        if (entities.equals(EntityAddressing.NONE) || value.readInt() != codec.kryoIdentifier()) {
+            return Optional.empty();
+        }
+        String manifest = String.valueOf(value.readString());
+        return value.readInt() == value.limit() - value.position()
+                ? entities.placeholder(manifest, value, writtenAs)
+                : Optional.empty();
+    }
+
+    /**
+     * Returns what this node's classes lack to read a value, or rethrows the failure. A value that a running leader has
+     * written is valid for its classes, so any rejection here counts as a version mismatch. A value from before this
+     * node started was rejected by newer classes, which is an error.
+     */
+    Omission unknownIn(CodecException failure, long atIndex) throws CodecException {
+        Optional<Omission> unknown = failure.unknown();
+        if (unknown.isEmpty() && failure.isRefusal() && atIndex > replayEndsAtIndex) {
+            return Omission.ofAnything(String.valueOf(failure.getMessage()));
+        }
+        return unknown.orElseThrow(() -> failure);
+    }
+
+    private void skipPart(Omission omission) {
+        skip(Extent.PARTS, omission);
+    }
+
+    void skip(Extent extent, Omission omission) {
+        if (skipped.record(extent, omission, leader)) {
+            omissionListener.accept(omission);
+        }
+    }
+
+    /**
+     * Applies an event. After an event was skipped, later events that fail because they depend on it are skipped too.
+     */
+    State after(State before, Optional<Event> event) {
+        try {
+            return event.isEmpty() || skipped.isStateless() ? before : machine.apply(before, List.of(event.get()));
+        } catch (Throwable e) {
+            if (!skipped.isBehind()) {
+                throw e;
+            }
+            skip(
+                    Extent.EVENTS,
+                    Omission.ofAnything(
+                            "events that depend on those (" + ApplicationExceptionPolicy.describe(e) + ")"));
+            return before;
+        }
+    }
+
+    /** Returns the schemas in the metadata of a no-op entry. */
+    ClassShapes schemasIn(byte[] array, int offset, int length) throws CodecException {
+        byte[] schemaBytes = length == 0
+                ? NO_BYTES
+                : metadata(array, offset, length)
+                        .get(EntryMetadata.CLASS_SCHEMAS)
+                        .orElse(NO_BYTES);
+        return codec.readSchemas(schemaBytes, 0, schemaBytes.length);
+    }
+
+    /** See {@link CommittedState#entityOf}. */
+    Optional<String> entityOf(Input events, ClassShapes writtenAs, ValueCodec reader) {
+        int start = events.position();
+        Optional<Object> event;
+        try {
+            event = Optional.of(reader.read(events, writtenAs, omission -> {}));
+        } catch (CodecException e) {
+            event = placeholder(events, start, writtenAs);
+        }
+        return event.flatMap(entities::entityOf);
+    }
+
+    static Lineage lineageAfter(Lineage before, long term, long atIndex, byte[] array, int offset, int length)
+            throws CodecException {
+        return length == 0
+                ? before
+                : LineageFormat.after(before, new LogPosition(term, atIndex), metadata(array, offset, length));
+    }
+
+    static EntryMetadata metadata(byte[] array, int offset, int length) throws CodecException {
+        try {
+            return EntryMetadata.ofBytes(array, offset, length);
+        } catch (IllegalArgumentException e) {
+            throw new CodecException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

@@ -218,7 +218,7 @@ final class ActivationHandler<Command> {
         } else if (message == Step.STOP) {
             return stop(entities, activation);
         } else if (message == Step.RESTART || activation.evicted != null) {
-            return restart(entities, activation);
+            return persist(entities, List.of(), after -> activations.restart(activation, after));
         } else if (message == Step.UNSTASH) {
             return unstash(entities, activation);
         } else if (message instanceof KeyedCall) {
@@ -287,17 +287,6 @@ final class ActivationHandler<Command> {
         }
         activation.stopTimer = activations.after(STOP_TIMEOUT, () -> activations.next(activation, Step.STOP));
         return receive(entities, activation, stopMessage.get(), Source.SELF);
-    }
-
-    /** An entity that has deleted itself is no longer remembered. */
-    private Decision<EntityEvent, EntityTable> restart(EntityTable entities, Activation<Command> activation) {
-        boolean isForgotten = activation.evicted != null
-                && entities.mailboxOf(activation.id).isRemembered()
-                && entities.findOwned(definition.key, activation.id) == null;
-        return persist(
-                entities,
-                isForgotten ? List.of(new Remembered(activation.id, false)) : List.of(),
-                after -> activations.restart(activation, after));
     }
 
     /** Reports a message of an entity's actor that is lost. If it might succeed later, the entity restarts, as after a failed write in Pekko. */

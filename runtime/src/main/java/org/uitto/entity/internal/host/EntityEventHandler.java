@@ -79,6 +79,19 @@ final class EntityEventHandler<Command> {
         return after.withOwnEvent(slice, id);
     }
 
+    /**
+     * Returns {@code decision} with the event that forgets a remembered entity, if its handler, an import or a rebuild has deleted it. The
+     * event is in the same entry, so no stop or failover can come between the two.
+     */
+    Decision<EntityEvent, EntityTable> forgettingDeleted(Decision<EntityEvent, EntityTable> decision) {
+        EntityTable after = decision.state();
+        return decision.events().get(0) instanceof Happened first
+                        && after.mailboxOf(first.entityId()).isRemembered()
+                        && after.findOwned(key, first.entityId()) == null
+                ? decision.andEvents(List.of(new EntityEvent.Remembered(first.entityId(), false)), this::speculate)
+                : decision;
+    }
+
     private void requireState(EntityInstance<Command> instance, AppliedEvent<Object> applied) {
         // A null state could be written, but not read back.
         if (applied.state() == null && !instance.runner().isPersistentBehavior()) {

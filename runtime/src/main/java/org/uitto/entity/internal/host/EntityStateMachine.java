@@ -137,8 +137,8 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     + ". Its group has an earlier version, so nothing was persisted."
                     + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
         }
-        Decision<EntityEvent, EntityTable> decision =
-                own.withGrowth(() -> EntityGrowth.of(key, codec, entities, own.events(), own.state()));
+        Decision<EntityEvent, EntityTable> decision = events.forgettingDeleted(own)
+                .withGrowth(() -> EntityGrowth.of(key, codec, entities, own.events(), own.state()));
         // The next command may start an activation, which must not act on an uncommitted deletion or import.
         boolean replacesState = activatedBy(command) == null && addressing().addresseeOf(command) != null;
 

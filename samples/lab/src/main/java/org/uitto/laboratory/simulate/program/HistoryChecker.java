@@ -163,7 +163,7 @@ final class HistoryChecker {
             boolean isRight =
                     replies.equals(List.of(outcome.reply())) || (replies.isEmpty() && !program.isFailureFree());
             require(
-                    isRight || mayBeErased(request) || program.operations().contains(Operation.RESTORE),
+                    isRight || mayBeErased(request) || program.has(Operation.RESTORE),
                     "The reply to a message is wrong",
                     outcome.reply(),
                     replies);

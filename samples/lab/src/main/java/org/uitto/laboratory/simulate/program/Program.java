@@ -78,7 +78,9 @@ record Program(
         ERASE,
         CHANGE_STORE,
         RESTORE,
-        UPDATE
+        UPDATE,
+        /** The cluster starts with protocol version 4, and agrees on the present one. */
+        UPGRADE
     }
 
     static Program generate(SeededRandom random) {
@@ -97,6 +99,9 @@ record Program(
         List<Operation> operations = new ArrayList<>();
         for (int left = random.below(4); left > 0; left--) {
             operations.add(random.chance(0.2) ? Operation.REBUILD : anyOf(random, Operation.values()));
+        }
+        if (operations.contains(Operation.UPGRADE) && operations.contains(Operation.UPDATE)) {
+            features.remove(Feature.KEYS); // In version 4, a repeat with changed classes is a different command.
         }
         return new Program(style, state, features, random.chance(0.7) ? 1 : 2, settings(random, features), operations);
     }
@@ -126,10 +131,14 @@ record Program(
         return features.contains(feature);
     }
 
+    boolean has(Operation operation) {
+        return operations.contains(operation);
+    }
+
     /** Returns whether nothing can lose a command or its reply. */
     boolean isFailureFree() {
         return !has(Feature.FAULTS)
-                && EnumSet.of(Operation.REBUILD, Operation.IMPORT, Operation.SPLIT)
+                && EnumSet.of(Operation.REBUILD, Operation.IMPORT, Operation.SPLIT, Operation.UPGRADE)
                         .containsAll(operations);
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
 import org.uitto.laboratory.simulate.program.Program.Feature;
+import org.uitto.laboratory.simulate.program.Program.Operation;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Command;
 import org.uitto.laboratory.simulate.program.Values.Kind;
@@ -103,6 +104,9 @@ final class ProgramClient {
         if (hasKey && action.kind() == Kind.ADD && random.chance(0.2)) {
             List<Long> reversed = new ArrayList<>(action.items());
             Collections.reverse(reversed);
+            if (program.has(Operation.UPGRADE)) { // Version 4 ignores the order of a Collection.
+                reversed.add(1L);
+            }
             request.sharesKey = true;
             after(zeroOrUpTo(2_000), () -> send(entityId, action.withItems(reversed), true).sharesKey = true);
         }

@@ -37,7 +37,10 @@ import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Change;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.State;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.SnapshotOutcome.Result;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulatedSystem;
@@ -83,6 +86,7 @@ final class ProgramOperator {
             case CHANGE_STORE -> changeStore();
             case RESTORE -> restore();
             case UPDATE -> update();
+            case UPGRADE -> groups().forEach(group -> inProgress.add(upgrade(group)));
         }
     }
 
@@ -171,6 +175,21 @@ final class ProgramOperator {
                 .thenRun(() -> erasedNanos.put(entityId, world.nowNanos()));
     }
 
+    private List<String> groups() {
+        GroupLayout layout = await(retry("A query", () -> type().layout(TIMEOUT)));
+        return layout.groups(Cart.KEY).stream().map(EntityGroup::name).toList();
+    }
+
+    private CompletionStage<?> upgrade(String group) {
+        MembershipChange change = MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT);
+        return retry(
+                "An upgrade",
+                () -> cluster.client()
+                        .operations()
+                        .changeMembers(group, change, TIMEOUT)
+                        .thenAccept(outcome -> require(outcome.result() == MembershipOutcome.Result.DONE, outcome)));
+    }
+
     private void changeStore() {
         isOnDisk = !isOnDisk;
         cluster.settings().diskStoreChance(isOnDisk ? 1 : 0);
@@ -194,10 +213,7 @@ final class ProgramOperator {
             endFaults();
             world.runFor(Duration.ofSeconds(2));
             awaitAll();
-            for (EntityGroup group :
-                    await(retry("A query", () -> type().layout(TIMEOUT))).groups(Cart.KEY)) {
-                cluster.nodes().forEach(node -> takeSnapshot(group.name(), node));
-            }
+            groups().forEach(group -> cluster.nodes().forEach(node -> takeSnapshot(group, node)));
             updateTo(Release.THIRD);
         }
     }

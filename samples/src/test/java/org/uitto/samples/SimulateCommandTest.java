@@ -154,6 +154,8 @@ class SimulateCommandTest {
                 "--trace x --events 10",
                 "--operators --entities",
                 "--splits --operators",
+                "--programs --splits",
+                "--history x --programs",
                 "--history x --splits",
                 "--history x --operators",
                 "--trace x --entities")) {

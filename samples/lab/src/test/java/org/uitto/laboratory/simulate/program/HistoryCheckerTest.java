@@ -1,0 +1,146 @@
+package org.uitto.laboratory.simulate.program;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.pattern.StatusReply;
+import org.junit.jupiter.api.Test;
+import org.uitto.entity.EntityEvent;
+import org.uitto.laboratory.simulate.program.Program.Feature;
+import org.uitto.laboratory.simulate.program.ReferenceModel.Outcome;
+import org.uitto.laboratory.simulate.program.Values.Action;
+import org.uitto.laboratory.simulate.program.Values.Kind;
+import org.uitto.laboratory.simulate.program.Values.View;
+import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.ReplicationException;
+
+/** Shows that the checker notices each kind of wrong history. */
+class HistoryCheckerTest {
+    private static final String ID = "anna";
+    private static final Program PROGRAM = new Program(
+            Program.Style.EVENT_SOURCED,
+            Program.StateKind.IMMUTABLE,
+            Set.of(Feature.STASH, Feature.FAULTS),
+            1,
+            List.of(),
+            List.of());
+
+    private final ReferenceModel entity = new ReferenceModel(PROGRAM, ID);
+    private final List<Request> requests = new ArrayList<>();
+    private final List<EntityEvent> stream = new ArrayList<>();
+
+    private Request send(Kind kind) {
+        long id = requests.size() + 1L;
+        Request request = new Request(ID, new Action(kind, id, 500, false, ID, List.of(id), ""), 10 * id, 1);
+        request.attemptCount = 1;
+        requests.add(request);
+        return request;
+    }
+
+    private View handle(Action action) {
+        Outcome outcome = entity.handle(action);
+        for (ReferenceModel.Event event : outcome.events()) {
+            Object stored = new Values.AdaptedState(List.of(), 0, 0, event.entry());
+            stream.add(new EntityEvent.Happened(ID, NumberedEvent.of(event.sequenceNr(), stored)));
+        }
+        return outcome.reply();
+    }
+
+    private static void reply(Request request, View view) {
+        request.replies.add(StatusReply.success(view));
+        request.repliedNanos = request.sentNanos + 1;
+    }
+
+    private void check() {
+        new HistoryChecker(PROGRAM, requests, Set.of(), Map.of())
+                .check(stream, Map.of(ID, entity.view(Action.of(Kind.GET, 0))));
+    }
+
+    private void assertViolation(String expected) {
+        String message =
+                String.valueOf(assertThrows(AssertionError.class, this::check).getMessage());
+        assertTrue(message.startsWith(expected), message);
+    }
+
+    @Test
+    void acceptsACommandWithItsEventAndReply() {
+        Request add = send(Kind.ADD);
+        reply(add, handle(add.action));
+
+        assertDoesNotThrow(this::check);
+    }
+
+    @Test
+    void findsAReplyFromALaterState() {
+        Request first = send(Kind.ADD);
+        handle(first.action);
+        handle(send(Kind.ADD).action);
+        reply(first, entity.view(first.action));
+
+        assertViolation("A reply is wrong");
+    }
+
+    @Test
+    void findsAStaleRead() {
+        Request add = send(Kind.ADD);
+        Request get = send(Kind.GET);
+        reply(get, entity.view(get.action));
+        reply(add, handle(add.action));
+
+        assertViolation("A read is stale");
+    }
+
+    @Test
+    void findsARepeatedCommand() {
+        Request add = send(Kind.ADD);
+        handle(add.action);
+        handle(add.action);
+
+        assertViolation("A command or a key took effect twice");
+    }
+
+    @Test
+    void findsAnOvertakenCommand() {
+        Request first = send(Kind.ADD);
+        handle(send(Kind.ADD).action);
+        handle(first.action);
+
+        assertViolation("A command was overtaken");
+    }
+
+    @Test
+    void findsAStashedCommandThatWasDropped() {
+        send(Kind.ADD).failures.add(new TimeoutException());
+
+        assertViolation("An accepted command has no effect");
+    }
+
+    @Test
+    void findsAKeyThatClaimsAnEffect() {
+        send(Kind.DEFER).failures.add(new ReplicationException.AlreadyHandled("no reply was stored"));
+
+        assertViolation("A confirmed command has no effect");
+    }
+
+    @Test
+    void findsALostMessage() {
+        handle(send(Kind.SEND).action);
+
+        assertViolation("Messages were lost");
+    }
+
+    @Test
+    void findsATimerThatFiresTwice() {
+        handle(send(Kind.SET_ALARM).action);
+        handle(Action.of(Kind.RING, 500));
+        handle(Action.of(Kind.RING, 500));
+
+        assertViolation("A timer fired twice");
+    }
+}

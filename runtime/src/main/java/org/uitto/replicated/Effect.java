@@ -64,8 +64,8 @@ public class Effect<Event, State> {
      * Sends a reply to {@code replyTo} after the commit. The reply is computed from the state after this command's
      * events.
      *
-     * @param message a pure function. It is called right after the command is handled, before the commit, and its
-     *     result is stored in the log with the events; if the result cannot be serialized, the command is rejected
+     * @param message a pure function. It is called right after the command is handled, before the commit. A reply
+     *     to the command's sender is stored in the log with the events; if it cannot be serialized, the command is rejected
      */
     public <R> Effect<Event, State> thenReply(ActorRef<? super R> replyTo, Function<State, R> message) {
         return then(new PostCommitSideEffect.Reply<>(replyTo.unsafeUpcast(), message::apply));

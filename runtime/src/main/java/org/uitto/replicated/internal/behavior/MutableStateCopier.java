@@ -191,7 +191,7 @@ public final class MutableStateCopier {
      */
     @SuppressWarnings("unchecked")
     <T> T freeze(T value, DeclaredType type) {
-        DeepCopy copy = new DeepCopy(value, type, Long.MAX_VALUE);
+        DeepCopy copy = DeepCopy.detached(value, type);
         Object complete = completed(value, copy);
         return (T)
                 (complete == copy.value()

@@ -29,6 +29,7 @@ public final class DeepCopy {
     private record Copied(@Nullable Field holder, Object copy, boolean isInCache) {}
 
     private final long maxSize;
+    private final boolean copiesViews;
     private final Object value;
     private long size;
     private boolean isComplete = true;
@@ -44,7 +45,17 @@ public final class DeepCopy {
      * @param maxSize the {@link #size()} above which further primitive arrays are shared and the copy is incomplete
      */
     public DeepCopy(Object original, DeclaredType declared, long maxSize) {
+        this(original, declared, maxSize, false);
+    }
+
+    /** Copies {@code original} completely, and also the contents of its views of other collections, which may change later. */
+    public static DeepCopy detached(Object original, DeclaredType declared) {
+        return new DeepCopy(original, declared, Long.MAX_VALUE, true);
+    }
+
+    private DeepCopy(Object original, DeclaredType declared, long maxSize, boolean copiesViews) {
         this.maxSize = maxSize;
+        this.copiesViews = copiesViews;
         Object copy = copy(original, declared, null, 0);
         this.value = isTooDeep ? original : copy;
     }
@@ -81,6 +92,8 @@ public final class DeepCopy {
         } else if (depth > MAX_DEPTH) {
             isTooDeep = true;
             return incomplete(original);
+        } else if (copiesViews && CollectionViews.isView(original)) {
+            return CollectionViews.like(original, copy(CollectionViews.contentsOf(original), declared, holder, depth));
         }
         if (!layout.isMutable || depth == 0 || size > maxSize) {
             return copyOnce(original, layout, declared, holder, depth);

@@ -101,7 +101,7 @@ public final class TypeLayout {
         return LAYOUTS.get(value.getClass());
     }
 
-    private static Kind kindOf(Class<?> type) {
+    static Kind kindOf(Class<?> type) {
         if (LibraryTypeClassifier.isValue(type)) {
             return Kind.VALUE;
         } else if (type.isArray()) {

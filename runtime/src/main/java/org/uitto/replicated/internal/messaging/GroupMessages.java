@@ -6,7 +6,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.rebuild.RebuildCommand.Reply;
 import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;

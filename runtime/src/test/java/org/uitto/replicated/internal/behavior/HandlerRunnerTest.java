@@ -1,0 +1,241 @@
+package org.uitto.replicated.internal.behavior;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EffectFactories;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.EventSourcedBehavior;
+import org.uitto.replicated.Rehearsal;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
+
+/** Nothing that has left a command handler changes afterwards, however it refers to the state and whichever object the handler got. */
+class HandlerRunnerTest {
+    private static final List<String> ITEMS = List.of("jam", "rye", "tea");
+
+    static final class Cart {
+        final List<String> items = new ArrayList<>();
+        final TreeMap<String, Integer> prices = new TreeMap<>();
+        boolean isClosed;
+
+        static Cart filled() {
+            Cart cart = new Cart();
+            cart.items.addAll(ITEMS);
+            ITEMS.forEach(item -> cart.prices.put(item, 1));
+            return cart;
+        }
+    }
+
+    /** As an event, it empties the cart. One without items closes it. */
+    record Items(Collection<String> all) {}
+
+    interface Script {
+        Effect<Items, Cart> run(EffectFactories<Items, Cart> effects, Cart cart, ActorRef<Object> replyTo);
+    }
+
+    record Command(Script script, ActorRef<Object> replyTo) {}
+
+    private static class Shop extends EventSourcedBehavior<Command, Items, Cart> {
+        private final Cart empty;
+
+        Shop(Cart empty) {
+            super(PersistenceId.of("Shop", "a"));
+            this.empty = empty;
+        }
+
+        @Override
+        public Cart emptyState() {
+            return empty;
+        }
+
+        @Override
+        public CommandHandler<Command, Items, Cart> commandHandler() {
+            return (cart, command) -> command.script.run(Effect(), cart, command.replyTo);
+        }
+
+        @Override
+        public EventHandler<Cart, Items> eventHandler() {
+            return (cart, event) -> {
+                cart.isClosed = event.all.isEmpty();
+                cart.items.clear();
+                cart.prices.clear();
+                return cart;
+            };
+        }
+    }
+
+    private static final class ClosingShop extends Shop implements FinalStates<Cart> {
+        ClosingShop() {
+            super(Cart.filled());
+        }
+
+        @Override
+        public boolean isDeleted(Cart cart) {
+            return cart.isClosed;
+        }
+    }
+
+    /** The object that the handlers get. */
+    enum Given {
+        COPY,
+        OWNED,
+        CONSTANT
+    }
+
+    private static final class Subject {
+        final Cart constant = Cart.filled();
+        final HandlerRunner<Command, Items, Cart> runner = HandlerRunner.ofEntity(new Shop(constant));
+        final Life<Cart> life;
+
+        Subject(Given given) {
+            Life<Cart> stored = new Life<>(Cart.filled(), 4);
+            life = switch (given) {
+                case COPY -> stored;
+                case OWNED -> new Life<>(runner.own(stored), 4);
+                case CONSTANT -> runner.newLife();
+            };
+        }
+
+        Decision<AppliedEvent<Cart>, Cart> handle(Script script) {
+            return runner.handle(life, new Command(script, Rehearsal.asker()), "", event -> event);
+        }
+    }
+
+    static Stream<Arguments> aliases() {
+        List<Named<Function<Cart, Collection<String>>>> aliases = List.of(
+                Named.of("the list", cart -> cart.items),
+                Named.of("unmodifiableList", cart -> Collections.unmodifiableList(cart.items)),
+                Named.of("unmodifiableCollection", cart -> Collections.unmodifiableCollection(cart.items)),
+                Named.of("synchronizedList", cart -> Collections.synchronizedList(cart.items)),
+                Named.of("subList", cart -> cart.items.subList(0, 3)),
+                Named.of("keySet", cart -> cart.prices.keySet()),
+                Named.of(
+                        "a view of a view",
+                        cart -> Collections.unmodifiableSortedSet(
+                                cart.prices.headMap("z", true).navigableKeySet())),
+                Named.of("Guava", cart -> com.google.common.collect.Lists.transform(cart.items, String::trim)));
+        return Stream.of(Given.values()).flatMap(given -> aliases.stream().map(alias -> Arguments.of(given, alias)));
+    }
+
+    private static List<String> itemsIn(Object value) {
+        return List.copyOf(((Items) value).all);
+    }
+
+    @ParameterizedTest
+    @MethodSource("aliases")
+    void eventsAndMessagesKeepTheItemsThatTheEventHandlerClears(Given given, Function<Cart, Collection<String>> alias) {
+        var decision = new Subject(given).handle((effects, cart, replyTo) -> {
+            replyTo.tell(new Items(alias.apply(cart)));
+            return effects.persist(new Items(alias.apply(cart)))
+                    .thenSend(Items.class, "orders", new Items(alias.apply(cart)))
+                    .thenReply(replyTo, after -> after.items.size());
+        });
+
+        assertEquals(ITEMS, itemsIn(decision.events().get(0).event().event()));
+        assertEquals(ITEMS, itemsIn(decision.messages().get(0).message()));
+        assertEquals(ITEMS, itemsIn(((Step.Tell) decision.steps().get(0)).message()));
+        assertEquals(0, ((Step.Reply) decision.steps().get(1)).message());
+        assertEquals(List.of(), decision.state().items);
+    }
+
+    @ParameterizedTest
+    @MethodSource("aliases")
+    void aReplyDoesNotSeeALaterCommand(Given given, Function<Cart, Collection<String>> alias) {
+        Subject subject = new Subject(given);
+
+        var first = subject.handle(
+                (effects, cart, replyTo) -> effects.none().thenReply(replyTo, after -> new Items(alias.apply(after))));
+        subject.handle((effects, cart, replyTo) -> effects.persist(new Items(ITEMS)));
+
+        assertEquals(ITEMS, itemsIn(((Step.Reply) first.steps().get(0)).message()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COPY", "OWNED"})
+    void aCallbackThatHasCapturedTheStateSeesTheEventsAsInPekko(Given given) {
+        var decision = new Subject(given)
+                .handle((effects, cart, replyTo) ->
+                        effects.persist(new Items(ITEMS)).thenReply(replyTo, after -> cart.items.size()));
+
+        assertEquals(0, ((Step.Reply) decision.steps().get(0)).message());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COPY", "CONSTANT"})
+    void callbacksChangeNeitherTheStateNorAnEarlierReply(Given given) {
+        Subject subject = new Subject(given);
+        List<Integer> sizes = new ArrayList<>();
+
+        var decision = subject.handle((effects, cart, replyTo) -> effects.reply(replyTo, new Items(cart.items))
+                .thenRun((Cart after) -> {
+                    sizes.add(after.items.size());
+                    after.items.clear();
+                    cart.items.clear();
+                }));
+        ((Step.Callback) decision.steps().get(1)).action().run();
+
+        assertEquals(List.of(3), sizes);
+        assertEquals(ITEMS, itemsIn(((Step.Reply) decision.steps().get(0)).message()));
+        assertEquals(ITEMS, decision.state().items);
+    }
+
+    @Test
+    void aReplyFunctionThatThrowsFailsOnlyItsOwnReply() {
+        var decision = new Subject(Given.COPY)
+                .handle((effects, cart, replyTo) ->
+                        effects.persist(new Items(ITEMS)).thenReply(replyTo, after -> after.items.get(0)));
+
+        assertEquals(1, decision.events().size());
+        assertThrows(
+                IndexOutOfBoundsException.class, ((Step.Reply) decision.steps().get(0))::message);
+    }
+
+    @Test
+    void anOwnedStateIsMarkedAfterAHandlerHasFailed() {
+        Subject subject = new Subject(Given.OWNED);
+
+        assertThrows(
+                IndexOutOfBoundsException.class,
+                () -> subject.handle(
+                        (effects, cart, replyTo) -> effects.reply(replyTo, cart.items.remove(0) + cart.items.get(2))));
+
+        assertTrue(subject.runner.hasChangesAfter(4));
+    }
+
+    @Test
+    void theEventAfterADeletionStartsANewLifeWithinTheSameCommand() {
+        HandlerRunner<Command, Items, Cart> runner = HandlerRunner.ofEntity(new ClosingShop());
+        Script script = (effects, cart, replyTo) ->
+                effects.persist(List.of(new Items(List.of()), new Items(ITEMS), new Items(ITEMS)));
+
+        var events = runner.handle(
+                        new Life<>(Cart.filled(), 4), new Command(script, Rehearsal.asker()), "", event -> event)
+                .events();
+
+        assertEquals(
+                List.of(5L, 1L, 2L),
+                events.stream().map(applied -> applied.event().sequenceNr()).toList());
+        assertEquals(
+                List.of(true, false, false),
+                events.stream().map(AppliedEvent::endsLife).toList());
+    }
+}

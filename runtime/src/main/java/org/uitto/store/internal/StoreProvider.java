@@ -30,6 +30,11 @@ public interface StoreProvider {
     /** Returns the reason why stored state must not grow, if the disk is nearly full. Does not block. */
     Optional<String> diskShortage();
 
+    /** Returns whether checkpoints now free the space of deleted data: the disk is nearly full, but has room for one. Does not block. */
+    default boolean isReclaiming() {
+        return false;
+    }
+
     /** Returns the latest measurement, if this provider takes any. Does not block. */
     default Optional<StoreUsage> usage() {
         return Optional.empty();

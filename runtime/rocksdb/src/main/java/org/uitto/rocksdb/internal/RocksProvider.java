@@ -186,6 +186,15 @@ public final class RocksProvider implements StoreProvider {
     }
 
     @Override
+    public boolean isReclaiming() {
+        return directory.shortage().isPresent() && directory.measuredBytes() >= RocksReclaimer.RESERVE_BYTES;
+    }
+
+    long usableBytes() throws IOException {
+        return directory.usableBytes();
+    }
+
+    @Override
     public Optional<StoreUsage> usage() {
         return usage;
     }

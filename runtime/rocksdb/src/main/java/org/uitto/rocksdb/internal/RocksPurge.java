@@ -34,6 +34,7 @@ final class RocksPurge {
         compactClipped();
         for (NavigableSet<byte[]> range : byTable(keys)) {
             compact(
+                    db,
                     range.first(),
                     range.stream().map(RocksPurge::lastExtensionOf).max(ORDER).orElseThrow());
         }
@@ -57,11 +58,11 @@ final class RocksPurge {
         }
         if (db.getLiveFilesMetaData().stream()
                 .anyMatch(table -> first == null || ORDER.compare(table.smallestKey(), first) < 0)) {
-            compact(null, first);
+            compact(db, null, first);
         }
         if (last != null
                 && db.getLiveFilesMetaData().stream().anyMatch(table -> ORDER.compare(table.largestKey(), last) > 0)) {
-            compact(last, null);
+            compact(db, last, null);
         }
     }
 
@@ -93,7 +94,7 @@ final class RocksPurge {
     }
 
     /** The bounds are inclusive; null for none. */
-    private void compact(byte @Nullable [] first, byte @Nullable [] last) throws RocksDBException {
+    static void compact(RocksDB db, byte @Nullable [] first, byte @Nullable [] last) throws RocksDBException {
         try (CompactRangeOptions options = new CompactRangeOptions()) {
             options.setExclusiveManualCompaction(true)
                     .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);

@@ -1,6 +1,7 @@
 package org.uitto.rocksdb.internal;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -31,12 +32,16 @@ final class RocksStore implements KeyValueStore {
     /** A batch is native memory outside the budget, so a large write is divided. */
     private static final int BATCH_BYTES = 1 << 20;
 
+    /** The group's changes wait during a step. */
+    private static final Duration RECLAIM_STEP_TIME = Duration.ofSeconds(10);
+
     private static final byte[] NO_KEY = {};
 
     private final RocksProvider provider;
     private final String group;
     private final RocksDB database;
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
+    private final RocksReclaimer reclaimer;
     private final ReferenceCount references;
     private final Set<RocksView.Handle> views = ConcurrentHashMap.newKeySet();
     private volatile long lastChangeSequenceNumber;
@@ -45,6 +50,7 @@ final class RocksStore implements KeyValueStore {
         this.provider = provider;
         this.group = group;
         this.database = database;
+        this.reclaimer = new RocksReclaimer(database, provider::usableBytes, RECLAIM_STEP_TIME);
         this.references = new ReferenceCount(
                 "The disk store of group " + group,
                 () -> provider.writeExecutor().execute(() -> {
@@ -80,6 +86,9 @@ final class RocksStore implements KeyValueStore {
     public List<StoreFile> checkpoint(String folder) {
         return run("checkpoint", db -> {
             flush();
+            if (provider.isReclaiming()) {
+                reclaimer.step();
+            }
             return provider.checkpoints().save(db, folder);
         });
     }

@@ -26,6 +26,7 @@ final class StoreDirectory extends LocalFolder {
     private final long minFreeBytes;
     private final LocalStoreFiles workingCopies;
     private final AtomicLong nextNumber = new AtomicLong();
+    private volatile long measuredBytes;
     private volatile Optional<String> shortage = Optional.empty();
 
     /** Takes the lock, deletes the working copies of an earlier process, and loads the native library. */
@@ -79,6 +80,7 @@ final class StoreDirectory extends LocalFolder {
     /** Updates {@link #shortage}, and returns the free space above the minimum. */
     long measureFreeBytes() throws IOException {
         long usable = usableBytes();
+        measuredBytes = usable;
         if (shortage.isEmpty() && usable < minFreeBytes) {
             shortage = Optional.of("less than " + (minFreeBytes >> 20) + " MiB are free in " + path());
             LOG.warn(
@@ -91,6 +93,11 @@ final class StoreDirectory extends LocalFolder {
             LOG.info("Disk no longer full: {} MiB are free in {}.", usable >> 20, path());
         }
         return usable - minFreeBytes;
+    }
+
+    /** Returns the free space at the latest measurement. */
+    long measuredBytes() {
+        return measuredBytes;
     }
 
     Optional<String> shortage() {

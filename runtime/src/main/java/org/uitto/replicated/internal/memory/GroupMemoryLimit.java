@@ -94,6 +94,13 @@ public final class GroupMemoryLimit {
         return heap.isFull() || heap.diskShortage().isPresent() || !reports.isEmpty();
     }
 
+    /** Returns whether the disk store of any member is known to be nearly full. */
+    public boolean isAnyDiskNearlyFull() {
+        return heap.diskShortage().isPresent()
+                || reports.values().stream()
+                        .anyMatch(received -> received.report().isDisk());
+    }
+
     private boolean isCritical() {
         return heap.isCritical()
                 || reports.values().stream()

@@ -7,6 +7,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
+import org.uitto.log.Payloads;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -358,6 +360,14 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     public Behavior<ReplicaInput> onPeerStarted(PeerStarted started) {
         replica.comparison.peerStarted();
         return this;
+    }
+
+    @Override
+    void onCheckMemory() {
+        super.onCheckMemory();
+        if (!isTransferring && replica.reclaimer.needsEntry()) {
+            replica.raft.tell(new Propose(term, Payloads.single(EntryKind.NO_OP, new byte[0])));
+        }
     }
 
     @Override

@@ -229,9 +229,10 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
         resumeReads();
     }
 
-    private void onCheckMemory() {
+    void onCheckMemory() {
         replica.memory.check();
         replica.snapshots.setHeapFull(replica.memory.isReachedHere());
+        replica.reclaimer.onCheck();
     }
 
     private void onChunkingEnabled() {

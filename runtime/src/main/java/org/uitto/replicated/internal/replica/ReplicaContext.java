@@ -70,6 +70,7 @@ final class ReplicaContext<Command, Event, State> {
     final WaitingReads<Command, Event, State> reads;
     final StatusReporter<Event, State> statuses;
     final NoticeQueue<State> notices = new NoticeQueue<>(this);
+    final DiskSpaceReclaimer reclaimer = new DiskSpaceReclaimer(this);
 
     /** A failure that the current task has reported. */
     @Nullable

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -43,11 +45,11 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.role.LogStatus;
 
-/** Takes real checkpoints through a full and an incremental backup, a restore, and a transfer to a new node. */
-@Tag("long")
+/** Runs nodes with real stores. */
 @Timeout(300)
-class RocksBackupTest {
+class RocksNodesTest {
     private static final EntityTypeKey<Swap> KEY = EntityTypeKey.create(Swap.class, "Blob");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int BLOB_BYTES = 50_000;
@@ -105,6 +107,47 @@ class RocksBackupTest {
         systems.forEach(system -> join(system.getWhenTerminated()));
     }
 
+    @Tag("thorough")
+    @Test
+    void deletionsFreeTheSpaceOfANearlyFullDiskAndSnapshotsContinueWhileTheGroupIsIdle() throws IOException {
+        int count = 2 * BATCH;
+        Config config = config("old", "old");
+        writeAndSnapshot(start(config), 0, count);
+        stopAll();
+        ActorSystem<Void> node = start(
+                ConfigFactory.parseString("uitto.store.min-free-space = 1 PiB").withFallback(config));
+        assertTrue(storeBytes("old") > count * BLOB_BYTES);
+
+        IntStream.range(1, count)
+                .mapToObj(id -> entity(node, id).delete(TIMEOUT))
+                .toList()
+                .forEach(RocksNodesTest::join);
+        long deletedIndex = logOf(node).last().index();
+
+        waitAtMost(TIMEOUT).ignoreExceptions().until(() -> storeBytes("old") < count * BLOB_BYTES / 8);
+        waitAtMost(TIMEOUT).until(() -> logOf(node).snapshot().orElseThrow().index() > deletedIndex);
+        assertEquals(
+                Blob.of(0).hash(),
+                join(entity(node, 0).<Integer>ask(replyTo -> new Swap(Blob.NONE, replyTo), TIMEOUT)));
+    }
+
+    private LogStatus logOf(ActorSystem<Void> node) {
+        return join(Raft.get(node).operations().status(KEY.group(), address("old"), TIMEOUT))
+                .group()
+                .log();
+    }
+
+    /** Counts each hard link. */
+    private long storeBytes(String node) throws IOException {
+        try (Stream<Path> paths = Files.walk(folder.resolve(node + "/journal-store"))) {
+            return paths.filter(path -> path.toString().endsWith(".sst"))
+                    .mapToLong(path -> path.toFile().length())
+                    .sum();
+        }
+    }
+
+    /** Takes checkpoints through a full and an incremental backup, a restore, and a transfer to a new node. */
+    @Tag("long")
     @Test
     void aChainOfBackupsRestoresEveryEntityOnEveryNode() throws IOException {
         ActorSystem<Void> original = start(config("old", "old"));
@@ -147,7 +190,7 @@ class RocksBackupTest {
             IntStream.range(first, first + BATCH)
                     .mapToObj(id -> entity(node, id).<Integer>ask(replyTo -> new Swap(Blob.of(id), replyTo), TIMEOUT))
                     .toList()
-                    .forEach(RocksBackupTest::join);
+                    .forEach(RocksNodesTest::join);
         }
         assertEquals(
                 SnapshotOutcome.Result.TAKEN,

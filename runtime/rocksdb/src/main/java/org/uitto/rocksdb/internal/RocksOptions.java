@@ -47,7 +47,7 @@ final class RocksOptions implements AutoCloseable {
                 .setMemtablePrefixBloomSizeRatio(0.005)
                 .setTableFormatConfig(tables())
                 .setTargetFileSizeBase(FILE_BYTES)
-                // Limits a table's overlap with the next level, and so what a purge rewrites.
+                // A target for a new table's overlap with the next level, which keeps most purges small.
                 .setMaxCompactionBytes(2 * FILE_BYTES)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))
@@ -66,7 +66,9 @@ final class RocksOptions implements AutoCloseable {
     private static DBOptions optionsWithoutSetters() {
         Properties properties = new Properties();
         properties.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
-        // Each change starts a new MANIFEST, which therefore stays small and forgets the keys of deleted files.
+        // Each flush and compaction rewrites the MANIFEST, which a purge relies on. RocksDB recommends that only for
+        // tests, but
+        // its Java API cannot change these options later. The MANIFEST has a few hundred bytes per table.
         properties.setProperty("max_manifest_file_size", "1");
         properties.setProperty("max_manifest_space_amp_pct", "0");
         return Objects.requireNonNull(DBOptions.getDBOptionsFromProps(properties), "Unsupported version of rocksdbjni");

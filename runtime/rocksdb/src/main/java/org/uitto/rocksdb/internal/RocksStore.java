@@ -121,14 +121,23 @@ final class RocksStore implements KeyValueStore {
             openViews().forEach(view -> view.releaseIfBefore(lastChangeSequenceNumber));
             flush();
             new RocksPurge(db).run(keys);
-            // The MANIFEST names the first and last keys of the replaced tables until its next change.
-            try (ColumnFamilyOptions options = new ColumnFamilyOptions();
-                    ColumnFamilyHandle unused =
-                            db.createColumnFamily(new ColumnFamilyDescriptor(new byte[] {'x'}, options))) {
-                db.dropColumnFamily(unused);
-            }
+            startNewManifest();
             return true;
         });
+    }
+
+    /**
+     * The MANIFEST names the first and last keys of replaced tables until the next flush or compaction. Other changes replace it only after
+     * it has grown by a quarter, so this flushes a temporary column family.
+     */
+    private void startNewManifest() throws RocksDBException {
+        try (ColumnFamilyOptions options = new ColumnFamilyOptions();
+                ColumnFamilyHandle temporary =
+                        database.createColumnFamily(new ColumnFamilyDescriptor(new byte[] {'x'}, options))) {
+            database.put(temporary, writeOptions, NO_KEY, NO_KEY);
+            flush(temporary);
+            database.dropColumnFamily(temporary);
+        }
     }
 
     private synchronized List<RocksView.Handle> openViews() {
@@ -136,8 +145,12 @@ final class RocksStore implements KeyValueStore {
     }
 
     private void flush() throws RocksDBException {
+        flush(database.getDefaultColumnFamily());
+    }
+
+    private void flush(ColumnFamilyHandle family) throws RocksDBException {
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            database.flush(options);
+            database.flush(options, family);
         }
     }
 

@@ -156,6 +156,24 @@ class RocksStoreTest {
         assertEquals(values(current), values(provider.open("g", "g/1", files).view()));
     }
 
+    /** The MANIFEST has the first and last key of each table. With these long keys, a purge adds little to its size. */
+    @Test
+    void aPurgeLeavesNoKeyInALargeManifest() throws IOException {
+        String padding = "x".repeat(5_000);
+        store.write(batch -> batch.put(bytes("a" + padding), bytes("kept")));
+        store.purge(List.of(bytes("a")));
+        store.write(batch -> batch.put(bytes("secret"), bytes("value")));
+        store.checkpoint("g/1");
+        store.write(batch -> batch.delete(bytes("secret")));
+
+        store.purge(List.of(bytes("secret")));
+        store.checkpoint("g/1");
+
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertEquals(List.of(), foundInFiles(List.of("secret"))));
+    }
+
     @Test
     void aPurgeCoversTheKeysWithAPrefix() throws IOException {
         store.write(batch -> List.of("a", "z").forEach(key -> batch.put(bytes(key), bytes("kept"))));

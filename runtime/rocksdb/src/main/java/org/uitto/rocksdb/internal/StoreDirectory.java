@@ -55,14 +55,20 @@ final class StoreDirectory extends LocalFolder {
             NativeLibraryLoader.getInstance().loadLibrary(folder);
             RocksDB.loadLibrary();
         } catch (IOException | RuntimeException | LinkageError e) {
-            throw new ConfigurationException(
-                    "Cannot load the native library of RocksDB for " + System.getProperty("os.name") + " on "
-                            + System.getProperty("os.arch") + ": " + e
-                            + ". Put the complete jar of org.rocksdb:rocksdbjni on the class path. If "
-                            + folder + " is mounted noexec, set the environment variable ROCKSDB_SHAREDLIB_DIR"
-                            + " to a directory that is not.",
-                    e);
+            throw new ConfigurationException(describeLoadFailure(folder, e), e);
         }
+    }
+
+    static String describeLoadFailure(String folder, Throwable failure) {
+        if (failure instanceof IOException) {
+            return "Cannot write the native library of RocksDB to " + folder + ": " + failure
+                    + ". Free up space on that disk, or make the directory writable, and start the node again.";
+        }
+        return "Cannot load the native library of RocksDB for " + System.getProperty("os.name") + " on "
+                + System.getProperty("os.arch") + ": " + failure
+                + ". Put the complete jar of org.rocksdb:rocksdbjni on the class path. If "
+                + folder + " is mounted noexec, set the environment variable ROCKSDB_SHAREDLIB_DIR"
+                + " to a directory that is not.";
     }
 
     Path createWorkingFolder() throws IOException {

@@ -258,6 +258,15 @@ class RocksStoreTest {
     }
 
     @Test
+    void aFullDiskAtStartUpIsNotBlamedOnTheClassPath() {
+        String full = StoreDirectory.describeLoadFailure("/data", new IOException("No space left on device"));
+        String missing = StoreDirectory.describeLoadFailure("/data", new UnsatisfiedLinkError());
+
+        assertTrue(full.contains("/data") && full.contains("Free up space") && !full.contains("class path"), full);
+        assertTrue(missing.contains("class path"), missing);
+    }
+
+    @Test
     void fileNamesStayWithinTheirFolder() {
         assertFails(Kind.CORRUPT, () -> provider.files().append("g/1", "../2/CURRENT", new byte[1]));
     }

@@ -45,7 +45,8 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SnapshotOutcome;
-import org.uitto.role.LogStatus;
+import org.uitto.role.GroupStatus;
+import org.uitto.store.internal.LocalStoreFiles;
 
 /** Runs nodes with real stores. */
 @Timeout(300)
@@ -114,27 +115,49 @@ class RocksNodesTest {
         Config config = config("old", "old");
         writeAndSnapshot(start(config), 0, count);
         stopAll();
+        long fullBytes = storeBytes("old");
+        assertTrue(fullBytes > (long) count * BLOB_BYTES);
         ActorSystem<Void> node = start(
                 ConfigFactory.parseString("uitto.store.min-free-space = 1 PiB").withFallback(config));
-        assertTrue(storeBytes("old") > count * BLOB_BYTES);
 
         IntStream.range(1, count)
                 .mapToObj(id -> entity(node, id).delete(TIMEOUT))
                 .toList()
                 .forEach(RocksNodesTest::join);
-        long deletedIndex = logOf(node).last().index();
+        long deletedIndex = statusOf(node).log().last().index();
 
-        waitAtMost(TIMEOUT).ignoreExceptions().until(() -> storeBytes("old") < count * BLOB_BYTES / 8);
-        waitAtMost(TIMEOUT).until(() -> logOf(node).snapshot().orElseThrow().index() > deletedIndex);
-        assertEquals(
-                Blob.of(0).hash(),
-                join(entity(node, 0).<Integer>ask(replyTo -> new Swap(Blob.NONE, replyTo), TIMEOUT)));
+        waitAtMost(TIMEOUT).ignoreExceptions().until(() -> storeBytes("old") < fullBytes / 8);
+        waitAtMost(TIMEOUT)
+                .until(() -> statusOf(node).log().snapshot().orElseThrow().index() > deletedIndex);
+        assertEquals(Blob.of(0).hash(), hashOf(node, 0));
     }
 
-    private LogStatus logOf(ActorSystem<Void> node) {
-        return join(Raft.get(node).operations().status(KEY.group(), address("old"), TIMEOUT))
-                .group()
-                .log();
+    @Tag("thorough")
+    @Test
+    void aSingleNodeWhoseWorkingCopyIsDeletedRestartsFromItsSnapshot() throws IOException {
+        ActorSystem<Void> node = start(config("old", "old"));
+        writeAndSnapshot(node, 0, BATCH);
+        join(entity(node, BATCH).<Integer>ask(replyTo -> new Swap(Blob.of(BATCH), replyTo), TIMEOUT));
+        long incarnation = statusOf(node).incarnation();
+
+        new LocalStoreFiles(folder.resolve("old/journal-store")).delete("working-copies");
+        assertEquals(
+                SnapshotOutcome.Result.FAILED,
+                join(Raft.get(node).operations().takeSnapshot(KEY.group(), address("old"), TIMEOUT))
+                        .result());
+
+        waitAtMost(TIMEOUT).ignoreExceptions().until(() -> statusOf(node).incarnation() > incarnation);
+        assertEquals(Blob.of(0).hash(), hashOf(node, 0));
+        assertEquals(Blob.of(BATCH).hash(), hashOf(node, BATCH));
+    }
+
+    private static int hashOf(ActorSystem<Void> node, int id) {
+        return join(entity(node, id).<Integer>ask(replyTo -> new Swap(Blob.NONE, replyTo), TIMEOUT));
+    }
+
+    private GroupStatus statusOf(ActorSystem<Void> node) {
+        return join(Raft.get(node).operations().status(KEY.group(), address("old"), TIMEOUT.dividedBy(4)))
+                .group();
     }
 
     /** Counts each hard link. */

@@ -106,4 +106,8 @@ public final class DurableMessages {
         return CompletionStageConverter.of(
                 system, AskPattern.<Object, T>ask(proxies.apply(group), request::apply, timeout, system.scheduler()));
     }
+
+    ActorRef<Object> proxyOf(GroupId group) {
+        return proxies.apply(group.value());
+    }
 }

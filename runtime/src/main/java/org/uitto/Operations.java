@@ -32,6 +32,7 @@ import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.registry.NodeRegistry;
 import org.uitto.internal.registry.RegistryClient;
+import org.uitto.internal.retirement.RetirementOperation;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -41,6 +42,7 @@ import org.uitto.recovery.Recovery;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.Retirement;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
@@ -137,6 +139,33 @@ public final class Operations {
             ErasureQuery query = new ErasureQuery(adminClient, search, group, entityId.orElse(""), all, timeout);
             return hosting.eventPages(group).committedIndex().thenCompose(query::run);
         });
+    }
+
+    /**
+     * Returns what {@link #retire} would delete, without changing anything. Fails as that does.
+     *
+     * @param timeout the timeout of each of a few rounds of requests
+     */
+    public CompletionStage<Retirement> planRetirement(String name, Duration timeout) {
+        return retirement(name, timeout).plan();
+    }
+
+    /**
+     * Permanently deletes an entity type or an actor that no node hosts any more: its data on all nodes, and the durable messages that wait
+     * for it. The other groups forget it, so that erasures no longer wait for it. After a failure, call it again until it succeeds.
+     *
+     * @param name the name of the actor, or {@code EntityTypeKey.group()}
+     * @param timeout the timeout of each of a few rounds of requests, one of which lasts until the nodes have deleted their data
+     * @return what was deleted; fails with an {@link IllegalStateException} if a node hosts it, does not reply or does not use protocol
+     *     version 5, or if another group has no leader
+     * @throws IllegalArgumentException if {@code name} is a later group of an entity type
+     */
+    public CompletionStage<Retirement> retire(String name, Duration timeout) {
+        return retirement(name, timeout).run();
+    }
+
+    private RetirementOperation retirement(String name, Duration timeout) {
+        return new RetirementOperation(system, nodes, search, messages::proxyOf, new GroupId(name), timeout);
     }
 
     /**

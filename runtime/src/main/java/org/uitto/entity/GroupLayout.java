@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.kryo.KryoSerializable;
 
@@ -31,7 +32,7 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
 
     /** Returns the name of a group. The first one's does not depend on the number of groups, and none collides with another type's. */
     public static String nameOf(EntityTypeKey<?> key, int number) {
-        return number == 0 ? key.group() : "entities" + (number + 1) + "-" + key.name();
+        return SliceOwners.groupOf(key.name(), number);
     }
 
     /** Returns the groups that own slices, in slice order. */

@@ -85,7 +85,8 @@ public final class Lookout {
             } else {
                 diagnoses.put(
                         contact,
-                        "it runs no replica of " + group + ", only of " + hosted + "; has it been started there?");
+                        "it runs no replica of " + group + ", only of " + hosted
+                                + "; has it been started there? If the application no longer has it, run \"retire\"");
             }
         });
     }

@@ -37,10 +37,11 @@ class RequestAuthorizationTest {
         Fence RecoveryMessage.BeginAgain RecoveryMessage.Identify RecoveryMessage.JoinAnew
         RegistryMessage.Update
         ReplicaInput.ChangeMembers
+        RetirementMessage.Retire
         """;
 
-    /** Needs an operator's certificate to discard, which its successor {@code Discard} does, but not to retry. */
-    private static final String PARTLY_OPERATOR = "MessageCommand.RetryOrDiscard";
+    /** These need an operator's certificate only to remove messages. */
+    private static final String PARTLY_OPERATOR = "MessageCommand.ForgetPeer MessageCommand.RetryOrDiscard";
 
     private static final String ANY_CERTIFICATE = """
         EntityCommand.Count EntityCommand.Delete EntityCommand.Erase EntityCommand.ForgetImport EntityCommand.GetGroups

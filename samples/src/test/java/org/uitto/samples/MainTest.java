@@ -44,6 +44,7 @@ class MainTest {
                 "snapshot",
                 "messages",
                 "erase",
+                "retire",
                 "rebuild",
                 "entity",
                 "members",

@@ -84,6 +84,7 @@ class OperateTest {
                         "snapshot",
                         "messages",
                         "erase",
+                        "retire",
                         "rebuild",
                         "entity",
                         "members",

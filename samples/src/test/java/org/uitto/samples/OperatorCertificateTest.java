@@ -46,6 +46,8 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityInspection;
 import org.uitto.internal.registry.Registry;
 import org.uitto.internal.registry.RegistryMessage;
+import org.uitto.internal.retirement.RetirementMessage;
+import org.uitto.internal.retirement.RetirementMessage.Report;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.GroupId;
@@ -259,6 +261,24 @@ class OperatorCertificateTest {
         assertRefused(askCounter(client, replyTo -> new MessageCommand.Discard(Optional.empty(), "unknown", replyTo)));
 
         assertEquals(0, joined(operations(client("operator")).messages().discardParked(COUNTER.value(), TIMEOUT)));
+    }
+
+    @Test
+    void onlyAnOperatorRetires() {
+        firstNode("");
+        ActorSystem<Void> client = client("client");
+        assertRefused(askCounter(client, replyTo -> new MessageCommand.ForgetPeer("old", true, "", replyTo)));
+
+        assertRefused(operations(client).retire("old", TIMEOUT));
+        Report direct = askDirectly(
+                        client,
+                        RetirementMessage.ACTOR,
+                        Report.class,
+                        replyTo -> new RetirementMessage.Retire(new GroupId("old"), true, replyTo))
+                .join();
+        assertTrue(direct.error().orElseThrow().contains(NEEDS));
+
+        assertTrue(joined(operations(client("operator")).retire("old", TIMEOUT)).isEmpty());
     }
 
     private static CompletionStage<Integer> askCounter(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.uitto.log.GroupId;
 
 /** Compares the slices of an entity type's groups with its layout. The entity package implements it. All methods block. */
 public interface SliceOwners {
@@ -17,6 +18,18 @@ public interface SliceOwners {
     /** Returns the name of the group that stores the layout of an entity type. */
     static String firstGroupOf(String type) {
         return "entities-" + type;
+    }
+
+    /** Returns the first group of the entity type of {@code group}; that of a single actor is itself. */
+    static GroupId firstGroupOf(GroupId group) {
+        return typeOf(group.value())
+                .map(type -> new GroupId(firstGroupOf(type)))
+                .orElse(group);
+    }
+
+    /** Returns the name of the group with this number, from 0. */
+    static String groupOf(String type, int number) {
+        return number == 0 ? firstGroupOf(type) : "entities" + (number + 1) + "-" + type;
     }
 
     /** Returns the slices of the groups that were created after {@code group}. It owns none of them, whatever its log contains. */

@@ -97,9 +97,7 @@ public final class DeploymentCheck {
     }
 
     private CompletionStage<Voter> ask(GroupId group, String contact, Duration timeout) {
-        GroupId first = SliceOwners.typeOf(group.value())
-                .map(type -> new GroupId(SliceOwners.firstGroupOf(type)))
-                .orElse(group);
+        GroupId first = SliceOwners.firstGroupOf(group);
         return admin.groups(contact, timeout)
                 .thenCompose(groups -> groups.contains(group)
                         ? admin.status(group, contact, false, timeout)

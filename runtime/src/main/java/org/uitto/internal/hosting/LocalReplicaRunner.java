@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.logging.RoleChange;
+import org.uitto.internal.retirement.RetirementMessage;
 import org.uitto.internal.settings.SettingException;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -45,6 +46,7 @@ public final class LocalReplicaRunner {
     private final EventSources events;
     private final Optional<ReplicaFactory> factory;
     private final Optional<NodeServices> services;
+    private final Optional<RetirementAgent> retirement;
 
     /**
      * Creates an instance without replicas.
@@ -62,6 +64,8 @@ public final class LocalReplicaRunner {
         this.factory =
                 node.map(self -> new ReplicaFactory(environment, admin, hosted, supervisor, events, proxies, listener));
         this.services = node.map(self -> new NodeServices(environment, hosted, events, this::whileStopped));
+        this.retirement = factory.map(replicas -> new RetirementAgent(environment, replicas::prepareData));
+        retirement.ifPresent(agent -> environment.spawnService(agent.behavior(), RetirementMessage.ACTOR));
     }
 
     /**
@@ -75,6 +79,7 @@ public final class LocalReplicaRunner {
                 "uitto.node",
                 "this system is not a member, so it cannot run a replica of " + actor.group()
                         + ". Set it to one of uitto.members, or use Raft.ref instead of Raft.start."));
+        retirement.orElseThrow().onStart(actor.group());
         replicas.prepareData();
         environment.registry().open(props -> environment.spawn(props, "uitto-registry"));
         services.orElseThrow().placeLeader(actor);

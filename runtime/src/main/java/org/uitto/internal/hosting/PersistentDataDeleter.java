@@ -2,7 +2,6 @@ package org.uitto.internal.hosting;
 
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
@@ -10,10 +9,11 @@ import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.jspecify.annotations.Nullable;
 import org.uitto.log.store.SnapshotStorage;
 import org.uitto.log.store.internal.LogJournalActor;
 
-/** Deletes the events and snapshots of one persistence id. */
+/** Deletes the events and snapshots of one persistence id, and stops. */
 final class PersistentDataDeleter extends LogJournalActor {
     private final String persistenceId;
     private final int keptCount;
@@ -60,15 +60,24 @@ final class PersistentDataDeleter extends LogJournalActor {
                         DeleteSnapshotsSuccess.class,
                         deleted -> lastSequenceNr() > keptCount,
                         deleted -> deleteMessages(lastSequenceNr() - keptCount))
-                .match(DeleteSnapshotsSuccess.class, deleted -> done.complete(null))
-                .match(DeleteMessagesSuccess.class, deleted -> done.complete(null))
-                .match(DeleteSnapshotsFailure.class, failure -> done.completeExceptionally(failure.cause()))
-                .match(DeleteMessagesFailure.class, failure -> done.completeExceptionally(failure.cause()))
+                .match(DeleteSnapshotsSuccess.class, deleted -> stop(null))
+                .match(DeleteMessagesSuccess.class, deleted -> stop(null))
+                .match(DeleteSnapshotsFailure.class, failure -> stop(failure.cause()))
+                .match(DeleteMessagesFailure.class, failure -> stop(failure.cause()))
                 .build();
     }
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
         done.completeExceptionally(cause);
+    }
+
+    private void stop(@Nullable Throwable failure) {
+        getContext().stop(getSelf());
+        if (failure == null) {
+            done.complete(null);
+        } else {
+            done.completeExceptionally(failure);
+        }
     }
 }

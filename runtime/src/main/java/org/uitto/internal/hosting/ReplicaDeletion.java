@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -128,16 +129,28 @@ final class ReplicaDeletion {
     }
 
     private CompletionStage<Void> deleteData() {
+        return CompletableFuture.allOf(
+                        delete(logId, 1), // The last event is the tombstone.
+                        deleteAllButLog(environment, order.group(), id -> delete(id, 0)))
+                .thenCompose(done -> scrubJournal(environment));
+    }
+
+    /** Deletes this node's snapshots and retained events of {@code group}, passing each persistence id to {@code delete}. */
+    static CompletableFuture<Void> deleteAllButLog(
+            NodeEnvironment environment, GroupId group, Function<String, CompletableFuture<Void>> delete) {
+        NodeId self = environment.settings().node().orElseThrow();
         List<CompletableFuture<Void>> parts = new ArrayList<>();
-        parts.add(delete(logId, 1)); // The last event is the tombstone.
-        parts.add(delete(SnapshotStorage.slotId(order.group(), self, 0), 0));
-        parts.add(delete(SnapshotStorage.slotId(order.group(), self, 1), 0));
-        parts.add(environment.snapshotFolders(order.group()).deleteAll().toCompletableFuture());
-        HistoryStore.persistenceIds(order.group(), self).forEach(id -> parts.add(delete(id, 0)));
+        parts.add(delete.apply(SnapshotStorage.slotId(group, self, 0)));
+        parts.add(delete.apply(SnapshotStorage.slotId(group, self, 1)));
+        parts.add(environment.snapshotFolders(group).deleteAll().toCompletableFuture());
+        HistoryStore.persistenceIds(group, self).forEach(id -> parts.add(delete.apply(id)));
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
+    }
+
+    /** Removes the bytes of deleted events from the journal's files. */
+    static CompletionStage<Void> scrubJournal(NodeEnvironment environment) {
         org.apache.pekko.actor.ActorSystem system = Adapter.toClassic(environment.system());
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenCompose(done -> JournalScrubber.of(system)
-                        .scrub(system.settings().config().getString(LogStore.JOURNAL_SETTING)));
+        return JournalScrubber.of(system).scrub(system.settings().config().getString(LogStore.JOURNAL_SETTING));
     }
 
     private CompletableFuture<Void> delete(String persistenceId, int keptCount) {

@@ -52,6 +52,11 @@ public final class StoredGroups {
         });
     }
 
+    /** Returns the persistence id of the layout that {@code node} stores for the entity type with this first group. */
+    public static String layoutId(String firstGroup, String node) {
+        return "uitto/" + firstGroup + "/groups/" + node;
+    }
+
     private static Executor blocking(ActorSystem<?> system) {
         return system.dispatchers().lookup(DispatcherSelector.blocking());
     }

@@ -9,6 +9,7 @@ import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.internal.settings.StoredGroups;
 
 /**
  * Persists the layout of an entity type in this node's journal. A restarted node can then start all groups at once,
@@ -33,7 +34,7 @@ public final class GroupCountStore extends AbstractPersistentActor {
     }
 
     public static String persistenceId(EntityTypeKey<?> key, String node) {
-        return "uitto/" + key.group() + "/groups/" + node;
+        return StoredGroups.layoutId(key.group(), node);
     }
 
     @Override

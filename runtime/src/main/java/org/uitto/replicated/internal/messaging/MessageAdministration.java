@@ -95,7 +95,9 @@ final class MessageAdministration {
 
     /** Returns the number of messages or gaps that the request has changed. */
     int resolve(MessageTable table, MessageCommand.Resolve request) {
-        if (request instanceof MessageCommand.Discard discard) {
+        if (request instanceof MessageCommand.ForgetPeer peer) {
+            return forget(table, peer);
+        } else if (request instanceof MessageCommand.Discard discard) {
             requireOperator(discard.token());
             return resolve(table, discard.id(), true);
         }
@@ -104,6 +106,23 @@ final class MessageAdministration {
             requireOperator("");
         }
         return resolve(table, plain.id(), plain.discards());
+    }
+
+    private int forget(MessageTable table, MessageCommand.ForgetPeer request) {
+        List<Row> marks = Stream.of(MessageTable.ACCEPTED, MessageTable.ACKNOWLEDGED)
+                .flatMap(kind -> table.named(kind, request.name()))
+                .toList();
+        List<Row> waiting = table.all(MessageTable.OUTBOX)
+                .filter(row -> Message.ofBytes(row.value()).receiver().name().equals(request.name()))
+                .limit(request.forgets() ? MessageCommand.ForgetPeer.MAX_REMOVED : Long.MAX_VALUE)
+                .toList();
+        if (request.forgets()) {
+            requireOperator(request.token());
+            marks.forEach(row -> table.set(row.key(), null));
+            waiting.forEach(row -> table.remove(row.key()));
+            relay.forget(request.name());
+        }
+        return marks.isEmpty() && waiting.isEmpty() ? MessageCommand.ForgetPeer.UNKNOWN : waiting.size();
     }
 
     private void requireOperator(String token) {

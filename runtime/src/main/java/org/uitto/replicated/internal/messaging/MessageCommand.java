@@ -80,6 +80,25 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
         }
     }
 
+    /**
+     * Counts the undelivered messages for a retired type or actor, or removes them and its high-water marks. Needs protocol version 5.
+     *
+     * @param token that of an operator's login at the leader, if it {@code forgets}
+     */
+    record ForgetPeer(String name, boolean forgets, String token, ActorRef<Integer> replyTo) implements Resolve {
+        /** The reply of a group that has neither. */
+        public static final int UNKNOWN = -1;
+
+        /** The most messages that one request removes. */
+        public static final int MAX_REMOVED = 10_000;
+
+        /** Omits the token, which is a secret. */
+        @Override
+        public String toString() {
+            return "ForgetPeer[" + name + "]";
+        }
+    }
+
     /** A read of the names that a group has exchanged messages with. */
     record GetPeers(String erasedId, ActorRef<Peers> replyTo) implements MessageCommand {}
 

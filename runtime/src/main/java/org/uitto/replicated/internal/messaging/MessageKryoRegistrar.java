@@ -57,6 +57,7 @@ public final class MessageKryoRegistrar implements KryoRegistrar {
         add(registrations, MessageCommand.GetStatus.class, 617, VAR_INT, ref);
         add(registrations, MessageCommand.RetryOrDiscard.class, 618, TEXT.optional(), WireFormat.BOOLEAN, ref);
         add(registrations, MessageCommand.Discard.class, 690, TEXT.optional(), TEXT, ref);
+        add(registrations, MessageCommand.ForgetPeer.class, 691, TEXT, WireFormat.BOOLEAN, TEXT, ref);
         add(
                 registrations,
                 MessageStatus.class,

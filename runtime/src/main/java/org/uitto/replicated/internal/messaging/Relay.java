@@ -140,6 +140,14 @@ final class Relay {
         send(channel);
     }
 
+    /** Drops what a retired receiver has acknowledged, which a new one of that name would report as lost. */
+    void forget(String receiver) {
+        channelsOf(receiver).values().forEach(channel -> {
+            channel.acknowledged.clear();
+            onBlocked(channel, List.of());
+        });
+    }
+
     /** Asks each group of {@code sender} for a probe. */
     void requestProbes(String sender, int attempt) {
         AtomicBoolean mayRetry = new AtomicBoolean(attempt < MAX_PROBE_ATTEMPTS);

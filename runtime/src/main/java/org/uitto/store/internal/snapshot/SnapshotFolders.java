@@ -82,6 +82,11 @@ public final class SnapshotFolders {
         return deleteExcept(Set.of(), true);
     }
 
+    /** Deletes the parent of the folders. The replica must not be running. */
+    public CompletionStage<Void> deleteRoot() {
+        return runIfConfigured(store -> store.delete(root));
+    }
+
     /** Makes the next transfer check every local file that it reuses. */
     public void distrustLocalFiles() {
         verified.clear();
@@ -173,14 +178,16 @@ public final class SnapshotFolders {
     }
 
     CompletionStage<Void> deleteExcept(Set<String> kept, boolean isDurable) {
-        return run(store -> {
-                    list(store).stream()
-                            .filter(folder -> !kept.contains(folder))
-                            .forEach(folder -> store.delete(path(folder)));
-                    if (isDurable) {
-                        store.sync(root);
-                    }
-                })
+        return runIfConfigured(store -> {
+            list(store).stream().filter(folder -> !kept.contains(folder)).forEach(folder -> store.delete(path(folder)));
+            if (isDurable) {
+                store.sync(root);
+            }
+        });
+    }
+
+    private CompletionStage<Void> runIfConfigured(Consumer<StoreFiles> operation) {
+        return run(operation)
                 .exceptionallyCompose(failure -> failure.getCause() instanceof ConfigurationException
                         ? CompletableFuture.completedFuture(null) // Without a directory, there are no files.
                         : CompletableFuture.failedFuture(failure));

@@ -87,7 +87,7 @@ public final class OperatorAccess implements Extension {
     /** Logs a refusal, and returns the text for the client. */
     String refuse(String cause) {
         String text =
-                "Backups, membership changes, upgrades, recovery, the inspection of entities and discarding messages need an operator's certificate, and "
+                "Backups, membership changes, upgrades, recovery, the inspection of entities, retiring and discarding messages need an operator's certificate, and "
                         + cause
                         + ". Use the key store that \"config/make-certificates tls operator\" creates; see docs/operate/security.md";
         refusals.log("Permission denied", text);

@@ -104,6 +104,12 @@ final class PeerCluster extends SimulatedCluster {
         return address.startsWith("B/") ? peer.ported() : peer;
     }
 
+    void restartClient() {
+        world().node(CLIENT).kill();
+        start(CLIENT);
+        world().runFor(Duration.ofSeconds(1));
+    }
+
     void restartAll() {
         nodes().forEach(faults::crash);
         nodes().forEach(faults::start);

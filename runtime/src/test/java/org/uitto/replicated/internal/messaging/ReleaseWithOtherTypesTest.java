@@ -15,17 +15,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.LoggedLines;
+import org.uitto.Raft;
 import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups;
 import org.uitto.entity.Entity;
+import org.uitto.entity.EntityErasure;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.Retirement;
+import org.uitto.testkit.SimulatedDisk;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.World;
 
@@ -33,6 +41,8 @@ import org.uitto.testkit.World;
 @Tag("thorough")
 class ReleaseWithOtherTypesTest {
     private static final SimulationConfig CONFIG = PeerCluster.config("uitto.erasure.delay = 300 ms");
+
+    private static final String B = "entities-B";
 
     private final PeerCluster cluster = new PeerCluster(World.ofSeed(1), CONFIG, 3);
 
@@ -164,5 +174,138 @@ class ReleaseWithOtherTypesTest {
         cluster.world().runFor(Duration.ofSeconds(3));
 
         assertFalse(reasonsOf(last).isEmpty());
+    }
+
+    private Retirement retire(String name) {
+        return cluster.join(cluster.client().operations().retire(name, TIMEOUT));
+    }
+
+    private Retirement plan(String name) {
+        return cluster.join(cluster.client().operations().planRetirement(name, TIMEOUT));
+    }
+
+    private void assertRefused(String reason) {
+        String message =
+                assertThrows(CompletionException.class, () -> retire(B)).toString();
+        assertTrue(message.contains(reason), message);
+    }
+
+    /** Exchanges messages with B, and then deploys a release without it. One message is left waiting for it. */
+    private void removeB() {
+        cluster.startAll();
+        send("A/s", "B/r", "to");
+        send("B/r", "solo", "from");
+        cluster.awaitDelivery();
+        release("A", "solo");
+        update(2, 1, 0);
+        send("A/s", "B/r", "waiting");
+    }
+
+    private static Stream<String> idsWithData(SimulatedDisk disk) {
+        return Stream.concat(
+                disk.persistenceIds().stream()
+                        .filter(id -> !disk.events(id).range(1, Long.MAX_VALUE).isEmpty()),
+                disk.snapshots().entrySet().stream()
+                        .filter(parts -> !parts.getValue().isEmpty())
+                        .map(Map.Entry::getKey));
+    }
+
+    private List<String> idsWithData(String part) {
+        return cluster.nodes().stream()
+                .flatMap(node -> idsWithData(cluster.world().disks().of(node)))
+                .filter(id -> id.contains(part))
+                .toList();
+    }
+
+    @Test
+    void aRetiredTypeLeavesNoDataAndDelaysNoErasure() {
+        removeB();
+        List<String> groups = List.of(B, "entities2-B");
+        Retirement expected =
+                new Retirement(Map.of("n1", groups, "n2", groups, "n3", groups), Map.of("entities-A", 1, "solo", 0));
+        assertEquals(expected, plan(B));
+        assertFalse(idsWithData("-B/").isEmpty());
+
+        assertEquals(expected, retire(B));
+
+        assertEquals(List.of(), idsWithData("-B/"));
+        assertTrue(retire(B).isEmpty());
+        assertEquals(0, cluster.statusOf("entities-A").outboxCount());
+        assertEquals(List.of("from"), cluster.linesOf("solo").texts("received", "B/r"));
+        EntityErasure erasure = cluster.type("A").erasure();
+        cluster.join(erasure.erase(Peer.keyOf("A"), "s", TIMEOUT));
+        assertTrue(cluster.join(erasure.awaitCompletion(Peer.keyOf("A"), "s", Duration.ofMinutes(1)))
+                .isComplete());
+    }
+
+    @Test
+    void aLaterActorOfTheSameNameStartsEmptyAndMissesNoMessage() {
+        cluster.startAll();
+        send("A/s", "solo", "old");
+        send("solo", "A/r", "old");
+        cluster.awaitDelivery();
+        release("A", "B");
+        update(2, 1, 0);
+        retire("solo");
+
+        release("A", "B", "solo");
+        update(2, 1, 0);
+        cluster.restartClient();
+        send("A/s", "solo", "new");
+        send("solo", "A/r", "new");
+        cluster.awaitDelivery();
+
+        assertEquals(List.of("new"), cluster.linesOf("solo").texts("received", "A/s"));
+        assertEquals(List.of("old", "new"), cluster.linesOf("A/r").texts("received", "solo"));
+        cluster.groups()
+                .forEach(group -> assertEquals(0, cluster.statusOf(group).gapCount()));
+    }
+
+    @Test
+    void retiringIsRefusedWhileANodeMayUseTheType() {
+        cluster.startAll();
+        send("B/s", "A/r", "kept");
+        assertThrows(IllegalArgumentException.class, () -> retire("entities2-B"));
+        release("A", "solo");
+        update(2, 1);
+        assertRefused("n1:1 still hosts entities-B");
+
+        Raft first = cluster.processOf(cluster.nodes().get(0)).orElseThrow().raft();
+        List.of(B, "entities2-B").forEach(group -> cluster.join(first.stop(group)));
+        cluster.world().runFor(Duration.ofSeconds(2));
+        assertRefused("Node n1: it has hosted entities-B since its process started");
+
+        cluster.faults.crash(cluster.nodes().get(0));
+        assertRefused("n1:1 does not respond");
+
+        release("A", "B", "solo");
+        cluster.restartAll();
+        assertEquals(List.of("kept"), cluster.linesOf("B/s").texts("sent", "A/r"));
+    }
+
+    @Test
+    void retiringNeedsProtocolVersionFive() {
+        cluster.settings().initialVersion(ProtocolVersion.FOURTH);
+        removeB();
+
+        assertRefused("needs protocol version 5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 6, 9, 11})
+    void anInterruptedRetirementIsCompletedByTheNext(int deletedCount) {
+        removeB();
+        int before = idsWithData("-B/").size();
+        var unused = cluster.client().operations().retire(B, TIMEOUT);
+        assertTrue(cluster.world()
+                .runUntil(() -> idsWithData("-B/").size() <= Math.max(0, before - deletedCount), PeerCluster.LIMIT));
+        cluster.restartAll();
+        cluster.restartClient();
+        cluster.nodes().forEach(this::awaitReady);
+
+        retire(B);
+
+        assertEquals(List.of(), idsWithData("-B/"));
+        assertTrue(plan(B).isEmpty());
     }
 }

@@ -12,6 +12,7 @@ import org.uitto.tools.operations.NodesCommand;
 import org.uitto.tools.operations.RebuildCommand;
 import org.uitto.tools.operations.RecoverCommand;
 import org.uitto.tools.operations.RestoreCommand;
+import org.uitto.tools.operations.RetireCommand;
 import org.uitto.tools.operations.ShowEntityCommand;
 import org.uitto.tools.operations.SnapshotCommand;
 import org.uitto.tools.operations.SplitCommand;
@@ -58,6 +59,7 @@ public final class OperatorCommand extends RootCommand {
                 .add("messages", MessagesCommand.class, "List, retry or discard durable messages")
                 .add("erase", EraseCommand.class, "Erase an entity from all disks")
                 .add("split", SplitCommand.class, "Split a group of entities")
+                .add("retire", RetireCommand.class, "Delete an entity type or an actor that no node hosts")
                 .task("Back up and recover")
                 .add("backup", BackupCommand.class, "Write a backup of a running cluster")
                 .add("restore", RestoreCommand.class, "Verify a backup, or start a new cluster from it")

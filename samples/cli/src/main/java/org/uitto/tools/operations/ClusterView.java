@@ -168,9 +168,7 @@ record ClusterView(
         if (!replicas.stream()
                         .allMatch(replica ->
                                 DeploymentCheck.isEmpty(replica.status().group()))
-                || SliceOwners.typeOf(group.value())
-                        .filter(type -> !SliceOwners.firstGroupOf(type).equals(group.value()))
-                        .isPresent()) {
+                || !SliceOwners.firstGroupOf(group).equals(group)) {
             return List.of();
         }
         Configuration members = members(group).orElse(Configuration.UNKNOWN);

@@ -1,0 +1,108 @@
+package org.uitto.internal.hosting;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.backup.internal.SliceOwners;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.internal.retirement.RetirementMessage.Report;
+import org.uitto.internal.retirement.RetirementMessage.Retire;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.tls.internal.operator.OperatorAccess;
+
+/** Serves {@link Retire} on a node, and makes sure that no replica uses the data that it deletes. Thread-safe. */
+final class RetirementAgent {
+    private final NodeEnvironment environment;
+    private final NodeId self;
+    private final Runnable prepareData;
+    private final RetiredData data;
+
+    // The fields below are guarded by this object's lock.
+    /** The actors and first groups that this process has ever started. Their layouts and addresses stay in memory after a stop. */
+    private final Set<GroupId> started = new HashSet<>();
+
+    private final Map<GroupId, CompletableFuture<List<GroupId>>> deletions = new HashMap<>();
+
+    /** @param prepareData opens the persistence plugins, unless a replica has done that */
+    RetirementAgent(NodeEnvironment environment, Runnable prepareData) {
+        this.environment = environment;
+        this.self = environment.settings().node().orElseThrow();
+        this.prepareData = prepareData;
+        this.data = new RetiredData(environment, self);
+    }
+
+    /** Records that a replica of {@code group} is about to start, or throws an {@link IllegalStateException} if it must not. */
+    synchronized void onStart(GroupId group) {
+        GroupId name = SliceOwners.firstGroupOf(group);
+        if (isDeleting(name)) {
+            throw new IllegalStateException("Cannot start " + group + " on node " + self
+                    + ", because \"retire\" is deleting its data. Restart the node when that has completed.");
+        }
+        started.add(name);
+    }
+
+    private synchronized boolean isDeleting(GroupId name) {
+        CompletableFuture<?> deletion = deletions.get(name);
+        return deletion != null && !deletion.isDone();
+    }
+
+    Behavior<Retire> behavior() {
+        return Behaviors.supervise(Behaviors.<Retire>receiveMessage(request -> {
+                    var unused = CompletableFuture.completedFuture(request)
+                            .thenComposeAsync(
+                                    this::execute,
+                                    environment.system().dispatchers().lookup(DispatcherSelector.blocking()))
+                            .whenComplete((groups, failure) -> request.replyTo()
+                                    .tell(
+                                            failure == null
+                                                    ? new Report(self, groups, Optional.empty())
+                                                    : new Report(self, List.of(), Optional.of(reasonOf(failure)))));
+                    return Behaviors.same();
+                }))
+                .onFailure(SupervisorStrategy.restart());
+    }
+
+    private static String reasonOf(Throwable failure) {
+        Throwable cause = StageFailures.causeOf(failure);
+        return cause instanceof IllegalStateException ? String.valueOf(cause.getMessage()) : cause.toString();
+    }
+
+    private CompletionStage<List<GroupId>> execute(Retire request) {
+        Optional<String> refusal = OperatorAccess.get(environment.system()).refusal(request);
+        if (refusal.isPresent()) {
+            return failedFuture(new IllegalStateException(refusal.get()));
+        }
+        prepareData.run();
+        if (request.deletes()) {
+            data.deleteLeftoverWorkingCopies();
+        }
+        return executeUnlessStarted(request.name(), request.deletes());
+    }
+
+    /** A repeated request joins the deletion that is still in progress. */
+    private synchronized CompletionStage<List<GroupId>> executeUnlessStarted(GroupId name, boolean deletes) {
+        if (started.contains(name)) {
+            return failedFuture(new IllegalStateException(
+                    "it has hosted " + name + " since its process started. Restart it with a release without that"));
+        } else if (!deletes) {
+            return data.find(name);
+        }
+        return deletions.compute(
+                name,
+                (same, earlier) -> earlier != null && !earlier.isDone()
+                        ? earlier
+                        : data.delete(name).toCompletableFuture());
+    }
+}

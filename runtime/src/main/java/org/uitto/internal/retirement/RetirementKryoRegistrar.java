@@ -1,0 +1,24 @@
+package org.uitto.internal.retirement;
+
+import static org.uitto.format.internal.WireFormat.BOOLEAN;
+import static org.uitto.format.internal.WireFormat.GROUP;
+import static org.uitto.format.internal.WireFormat.NODE;
+import static org.uitto.format.internal.WireFormat.TEXT;
+import static org.uitto.format.internal.WireFormat.fields;
+
+import org.uitto.format.internal.WireFormat;
+import org.uitto.internal.retirement.RetirementMessage.Report;
+import org.uitto.internal.retirement.RetirementMessage.Retire;
+import org.uitto.kryo.KryoRegistrar;
+import org.uitto.kryo.KryoRegistrations;
+
+/** Serializers of {@link RetirementMessage}; named in {@code uitto.kryo.registrars}. */
+public final class RetirementKryoRegistrar implements KryoRegistrar {
+    @Override
+    public void register(KryoRegistrations registrations) {
+        registrations.register(
+                Retire.class, 692, fields(Retire.class, GROUP, BOOLEAN, WireFormat.ref(registrations.actorRefs())));
+        registrations.register(
+                Report.class, 693, fields(Report.class, NODE, GROUP.list(registrations.limits(), 1), TEXT.optional()));
+    }
+}

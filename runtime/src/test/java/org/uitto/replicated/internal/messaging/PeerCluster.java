@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.messaging;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
@@ -102,6 +103,21 @@ final class PeerCluster extends SimulatedCluster {
     private ReplicatedBehavior<Peer.Command, ?, ?> peer(String address) {
         Peer peer = new Peer(address, note -> fails.test(note));
         return address.startsWith("B/") ? peer.ported() : peer;
+    }
+
+    List<String> reasonsOf(NodeId node) {
+        return join(processOf(node).orElseThrow().raft().operations().readiness(Duration.ofMillis(500)))
+                .reasons();
+    }
+
+    void awaitReady(NodeId node) {
+        long endNanos = world().nowNanos() + Duration.ofSeconds(20).toNanos();
+        List<String> reasons;
+        do {
+            world().runFor(Duration.ofMillis(200));
+            reasons = reasonsOf(node);
+        } while (!reasons.isEmpty() && world().nowNanos() < endNanos);
+        assertEquals(List.of(), reasons, node::value);
     }
 
     void restartClient() {

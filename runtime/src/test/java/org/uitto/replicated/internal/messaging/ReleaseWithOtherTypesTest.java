@@ -51,34 +51,15 @@ class ReleaseWithOtherTypesTest {
         cluster.hosted.addAll(List.of(names));
     }
 
-    private List<String> reasonsOf(NodeId node) {
-        return cluster.join(cluster.processOf(node)
-                        .orElseThrow()
-                        .raft()
-                        .operations()
-                        .readiness(Duration.ofMillis(500)))
-                .reasons();
-    }
-
-    private void awaitReady(NodeId node) {
-        long endNanos = cluster.world().nowNanos() + Duration.ofSeconds(20).toNanos();
-        List<String> reasons;
-        do {
-            cluster.world().runFor(Duration.ofMillis(200));
-            reasons = reasonsOf(node);
-        } while (!reasons.isEmpty() && cluster.world().nowNanos() < endNanos);
-        assertEquals(List.of(), reasons, node::value);
-    }
-
     /** Restarts nodes with the current release, one at a time. The others must be ready meanwhile. */
     private void update(int... indexes) {
         for (int index : indexes) {
             NodeId node = cluster.nodes().get(index);
             cluster.faults.crash(node);
             cluster.world().runFor(Duration.ofSeconds(3));
-            cluster.nodes().stream().filter(other -> !other.equals(node)).forEach(this::awaitReady);
+            cluster.nodes().stream().filter(other -> !other.equals(node)).forEach(cluster::awaitReady);
             cluster.faults.start(node);
-            cluster.nodes().forEach(this::awaitReady);
+            cluster.nodes().forEach(cluster::awaitReady);
         }
     }
 
@@ -166,14 +147,14 @@ class ReleaseWithOtherTypesTest {
         cluster.faults.crash(last);
         cluster.faults.start(last);
         cluster.world().runFor(Duration.ofSeconds(3));
-        assertTrue(reasonsOf(last).toString().contains("not all of its members run it"));
+        assertTrue(cluster.reasonsOf(last).toString().contains("not all of its members run it"));
 
         release("A", "solo");
         update(2);
         cluster.nodes().subList(0, 2).forEach(cluster.faults::crash);
         cluster.world().runFor(Duration.ofSeconds(3));
 
-        assertFalse(reasonsOf(last).isEmpty());
+        assertFalse(cluster.reasonsOf(last).isEmpty());
     }
 
     private Retirement retire(String name) {
@@ -301,7 +282,7 @@ class ReleaseWithOtherTypesTest {
                 .runUntil(() -> idsWithData("-B/").size() <= Math.max(0, before - deletedCount), PeerCluster.LIMIT));
         cluster.restartAll();
         cluster.restartClient();
-        cluster.nodes().forEach(this::awaitReady);
+        cluster.nodes().forEach(cluster::awaitReady);
 
         retire(B);
 

@@ -17,6 +17,9 @@ import org.uitto.replicated.internal.effect.Step;
  * the sequential semantics that a group must preserve. Handlers get a private copy of a mutable state, as on a node.
  * Effects are returned, not executed: nothing is sent, stored or run.
  *
+ * <p>As for an entity, a command or an event after a deleted state finds the empty state. A state carries no sequence number, so
+ * each call numbers its events from 1.
+ *
  * <p>New tests should use {@code ReplicatedBehaviorTestKit}, which has the same methods.
  */
 public final class Rehearsal<Command, Event, State> {
@@ -103,7 +106,7 @@ public final class Rehearsal<Command, Event, State> {
         Decision<Event, State> decision = decide(state, command);
         List<Event> events =
                 decision.events().stream().map(event -> checked("event", event)).toList();
-        State after = events.isEmpty() ? state : checked("state", decision.state());
+        State after = events.isEmpty() ? decision.state() : checked("state", decision.state());
         List<Reply> replies = new ArrayList<>();
         for (Step step : decision.steps()) {
             if (step instanceof Step.Reply reply) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.RehearsedBehavior;
 import org.uitto.testkit.internal.support.SentCommand;
 import org.uitto.testkit.internal.support.ValueComparator;
 
@@ -34,7 +35,9 @@ public final class Models {
                     ValueComparator values,
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
-                return new LinearizabilityChecker<>(new HandlerModel<>(Rehearsal.of(behavior), values, part), stepLimit)
+                return new LinearizabilityChecker<>(
+                                new HandlerModel<>(Rehearsal.of(RehearsedBehavior.ofActor(behavior)), values, part),
+                                stepLimit)
                         .checkInClientOrder(history);
             }
         };

@@ -11,6 +11,9 @@ import org.uitto.replicated.Timers;
 /**
  * Runs the handlers of a replicated behavior synchronously, without a cluster, for unit tests. Handlers get a private copy
  * of a mutable state, as on a node. Effects are returned, not executed.
+ *
+ * <p>As for an entity, a command or an event after a deleted state finds the empty state. A state carries no sequence number, so
+ * each call numbers its events from 1.
  */
 public final class ReplicatedBehaviorTestKit<Command, Event, State> {
     private final Rehearsal<Command, Event, State> handlers;

@@ -20,7 +20,6 @@ import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.RehearsedBehavior;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
-import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
 import org.uitto.replicated.internal.proxy.ProxyMailbox;
 import org.uitto.replicated.internal.serialization.ReplicatedKryoRegistrar;
@@ -36,10 +35,7 @@ public final class DefaultImplementationLoader extends ImplementationLoader {
     @Override
     protected <Command, Event, State> ReplicatedBehavior<Command, Event, State> guard(
             ReplicatedBehavior<Command, Event, State> behavior, @Nullable ActorSystem<?> system) {
-        // Entities are guarded one by one.
-        return StateMachineDefinition.of(behavior).hostsEntities()
-                ? behavior
-                : new RehearsedBehavior<>(behavior, MutableStateCopier.exact(system));
+        return RehearsedBehavior.of(behavior, MutableStateCopier.exact(system));
     }
 
     @Override

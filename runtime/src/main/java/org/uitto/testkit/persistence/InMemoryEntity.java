@@ -43,9 +43,12 @@ final class InMemoryEntity<Command, Event, State> {
         this.journal = journal;
 
         Object snapshot = journal.snapshot();
-        life = snapshot == null ? behavior.newLife() : new Life<>(behavior.fromSnapshot(snapshot), 0);
+        life = snapshot == null ? behavior.newLife() : behavior.lifeFrom(behavior.fromSnapshot(snapshot));
         for (NumberedEvent event : journal.events()) {
-            life = behavior.lifeAfter(behavior.apply(life, event));
+            // The numbers of a test's initial events depend on which of them delete the entity.
+            NumberedEvent numbered = new NumberedEvent(
+                    life.sequenceNr() + 1, event.tags(), event.manifest(), event.persistenceId(), event.event());
+            life = behavior.lifeAfter(behavior.apply(life, numbered));
         }
         verify(life.state());
         behavior.setSequenceNr(life.sequenceNr());
@@ -57,9 +60,9 @@ final class InMemoryEntity<Command, Event, State> {
     InMemoryJournal journalOf(@Nullable State initial, List<Event> events) {
         InMemoryJournal filled =
                 new InMemoryJournal(initial == null ? null : verifier.state(behavior.toSnapshot(initial)));
-        List<NumberedEvent> stored = new ArrayList<>();
-        events.forEach(event -> stored.add(readBack(behavior.toStored(event, stored.size() + 1, ""))));
-        filled.append(stored);
+        filled.append(events.stream()
+                .map(event -> readBack(behavior.toStored(event, 0, "")))
+                .toList());
         return filled;
     }
 
@@ -124,6 +127,9 @@ final class InMemoryEntity<Command, Event, State> {
                 .toList());
         decision.events().forEach(applied -> life = behavior.lifeAfter(applied));
         decision.steps().forEach(this::run);
+        if (decision.events().stream().anyMatch(AppliedEvent::endsLife)) {
+            stash.unstashAll(); // A node offers the stash to the next life.
+        }
         return new Outcome<>(
                 List.copyOf(events),
                 decision.state(),

@@ -28,9 +28,6 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 final class ActiveEntityCache<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveEntityCache.class);
 
-    /** The number of values from which a mutable state is changed in place; see {@link ReplayedState}. */
-    private static final int MIN_IN_PLACE_SIZE = 200;
-
     /** Its events are replayed when their number reaches its size divided by this, which keeps the cost per event constant. */
     private static final int VALUES_PER_DEFERRED_EVENT = 8;
 
@@ -263,7 +260,7 @@ final class ActiveEntityCache<Command> {
             }
             if (before.hasChanged
                     && instance.runner().mayChangeInPlace()
-                    && guard.sizeOfChangedState() >= MIN_IN_PLACE_SIZE) {
+                    && guard.sizeOfChangedState() >= MutableStateCopier.MIN_IN_PLACE_SIZE) {
                 state = own(instance, new Life<>(state, sequenceNr));
             }
         }
@@ -289,7 +286,7 @@ final class ActiveEntityCache<Command> {
     private Object own(EntityInstance<Command> instance, Life<Object> life) {
         Object copy = instance.runner().own(life);
         instance.ownedSize = guard.sizeOfChangedState();
-        if (instance.ownedSize < MIN_IN_PLACE_SIZE) {
+        if (instance.ownedSize < MutableStateCopier.MIN_IN_PLACE_SIZE) {
             instance.runner().disown();
         }
         return copy;

@@ -63,7 +63,6 @@ final class EntityEventHandler<Command> {
         ActiveEntity<Command> current = entity;
         EntityRecord record = entities.find(slice, id);
         for (AppliedEvent<Object> applied : events) {
-            requireState(entity.instance(), applied);
             EntityRecord before = record;
             if (applied.endsLife()) {
                 current = null;
@@ -90,15 +89,6 @@ final class EntityEventHandler<Command> {
                         && after.findOwned(key, first.entityId()) == null
                 ? decision.andEvents(List.of(new EntityEvent.Remembered(first.entityId(), false)), this::speculate)
                 : decision;
-    }
-
-    private void requireState(EntityInstance<Command> instance, AppliedEvent<Object> applied) {
-        // A null state could be written, but not read back.
-        if (applied.state() == null && !instance.runner().isPersistentBehavior()) {
-            throw new IllegalStateException("The event handler of " + key.name() + " returned null for "
-                    + applied.event().event().getClass().getName()
-                    + ". An entity always has a state; to delete it, let its behavior implement Deletable.");
-        }
     }
 
     /** Applies an event that is not in the log yet, and throws if its entity cannot. */
@@ -168,7 +158,6 @@ final class EntityEventHandler<Command> {
         if (event instanceof Happened happened) {
             ActiveEntity<Command> before = active.activate(record, id);
             AppliedEvent<Object> applied = before.instance().runner().apply(before.life(), happened.numbered());
-            requireState(before.instance(), applied);
             return applied.endsLife()
                     ? without(entities, slice, id, record)
                     : entities.with(

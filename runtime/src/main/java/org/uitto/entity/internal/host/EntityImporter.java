@@ -66,11 +66,24 @@ final class EntityImporter<Command> {
         boolean exists = entity.record() != null || !applied.isEmpty();
         boolean updatesTimers =
                 exists && (batch.isLast() || (entity.record() instanceof EntityRecordWithTimers && !applied.isEmpty()));
-        return invocation
-                .record(Decision.of(state, List.of(reply)).withEvents(applied, state), updatesTimers)
-                .andEvents(
-                        batch.events().isEmpty() ? List.of() : List.of(new Imported(id, batch.source(), upTo)),
-                        events::speculate);
+        Decision<EntityEvent, EntityTable> decision =
+                invocation.record(Decision.of(state, List.of(reply)).withEvents(applied, state), updatesTimers);
+        return upTo == 0 ? decision : decision.andEvents(progressEvents(batch, upTo, decision), events::speculate);
+    }
+
+    /**
+     * Returns the events that store the progress of an import. Its last batch sets the timers even if there are none. That records that
+     * the import has finished, in a form that every protocol version has, so that a rebuild may start timers.
+     */
+    private List<EntityEvent> progressEvents(
+            Import<Command> batch, long upTo, Decision<EntityEvent, EntityTable> decision) {
+        String id = batch.entityId();
+        Imported offset = new Imported(id, batch.source(), upTo);
+        if (!batch.isLast() || decision.events().stream().anyMatch(EntityEvent.TimersSet.class::isInstance)) {
+            return List.of(offset);
+        }
+        long[] times = EntityEventHandler.timesOf(decision.state().findOwned(key, id));
+        return List.of(EntityRecord.timersSet(id, times), offset);
     }
 
     /** Deletes the entity and its import progress, so that it can be imported again. */

@@ -198,7 +198,7 @@ final class EntityInvoker<Command> {
         /** Returns the event that sets the timers of the state after {@code own}, if they change. A new life starts without timers. */
         private List<EntityEvent> timerEvents(Decision<AppliedEvent<Object>, Object> own) {
             NestedBehaviorTimers<Command, Object> timers = instance.timers();
-            if (timers == null || own.state() == null || instance.runner().isDeleted(own.state())) {
+            if (timers == null) {
                 return List.of();
             }
             boolean isNewLife = own.events().stream().anyMatch(AppliedEvent::endsLife);

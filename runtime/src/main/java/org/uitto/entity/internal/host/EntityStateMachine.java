@@ -299,7 +299,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.
     public void onNotice(EntityTable entities, ReplicaNotice notice) {
         if (notice instanceof ReplicaNotice.Proposed proposed) {
-            onProposed(entities, proposed.events());
+            onProposed(proposed.events());
         } else if (notice instanceof ReplicaNotice.Signaled signaled) {
             onSignal(entities, signaled.signal());
         } else if (notice instanceof ReplicaNotice.Elected elected) {
@@ -313,12 +313,12 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         }
     }
 
-    private void onProposed(EntityTable after, List<?> proposed) {
+    private void onProposed(List<?> proposed) {
         for (Object each : proposed) {
             if (each instanceof EntityEvent event) {
                 store.onProposed(event.entityId());
                 if (rebuilds != null) {
-                    rebuilds.onProposed(event, after);
+                    rebuilds.onProposed(event);
                 }
             }
         }

@@ -131,19 +131,13 @@ final class ImportHandler {
             HandlerRunner<?, Object, Object> runner, Life<Object> life, NumberedEvent event, Object readBack)
             throws RefusedException {
         try {
-            AppliedEvent<Object> next = runner.apply(life, event, stored -> readBack);
-            if (next.state() != null || runner.isPersistentBehavior()) {
-                return next;
-            }
+            return runner.apply(life, event, stored -> readBack);
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
-            throw new RefusedException(failure(event) + "failed: " + e, e);
+            throw new RefusedException(
+                    "Event " + event.sequenceNr() + " is a "
+                            + event.event().getClass().getName() + ", and the event handler failed: " + e,
+                    e);
         }
-        throw new RefusedException(failure(event) + "returned null.", null);
-    }
-
-    private static String failure(NumberedEvent event) {
-        return "Event " + event.sequenceNr() + " is a "
-                + event.event().getClass().getName() + ", and the event handler ";
     }
 }

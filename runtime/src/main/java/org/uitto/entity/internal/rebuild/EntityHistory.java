@@ -11,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.internal.routing.EntityNode;
@@ -27,11 +26,11 @@ public final class EntityHistory {
     private static final Duration GAP_VALIDITY = Duration.ofMinutes(1);
 
     /**
-     * Some commands of one entity.
+     * Some log entries of one entity.
      *
-     * @param followsGap whether log entries before them are not retained
+     * @param followsGap whether entries before them are not retained
      */
-    record Page(boolean followsGap, List<Persisted> commands, HistoryPosition next, boolean isLast) {}
+    record Page(boolean followsGap, List<HistoryEntry> entries, HistoryPosition next, boolean isLast) {}
 
     final EntityTypeRouter router;
     private final EntityNode node;
@@ -98,14 +97,10 @@ public final class EntityHistory {
         if (reader == null) {
             reader = new EventReader(node.system());
         }
-        List<Persisted> commands = new ArrayList<>();
+        List<HistoryEntry> entries = new ArrayList<>();
         for (Persisted command : reader.read(page, from.index())) {
-            List<Object> own = command.events().stream()
-                    .filter(event -> ((EntityEvent) event).entityId().equals(entityId) && !RebuiltState.isIn(event))
-                    .filter(event -> event instanceof EntityEvent.Happened || event instanceof EntityEvent.Deleted)
-                    .toList();
-            if (!own.isEmpty() && command.index() <= endIndex) {
-                commands.add(new Persisted(command.index(), command.timeMillis(), own));
+            if (command.index() <= endIndex) {
+                HistoryEntry.of(entityId, command).ifPresent(entries::add);
             }
         }
         boolean followsGap = page.firstIndex() > from.index();
@@ -114,10 +109,10 @@ public final class EntityHistory {
         }
         boolean isEnd = page.lastIndex() >= endIndex;
         return isEnd && from.owner() < owners.size() - 1
-                ? new Page(followsGap, commands, new HistoryPosition(from.owner() + 1, 1), false)
+                ? new Page(followsGap, entries, new HistoryPosition(from.owner() + 1, 1), false)
                 : new Page(
                         followsGap,
-                        commands,
+                        entries,
                         new HistoryPosition(from.owner(), Math.min(page.lastIndex(), endIndex) + 1),
                         isEnd);
     }

@@ -1,10 +1,11 @@
 package org.uitto.entity.internal.rebuild;
 
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.ImportedState;
+import org.uitto.entity.internal.rebuild.HistoryEntry.Source;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -17,86 +18,84 @@ import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.events.EventReader.Persisted;
 
 /**
- * Applies an entity's events to a private state, with a behavior instance of its own, and tracks whether any are missing. The state is not
- * copied between events. Used by one thread at a time.
+ * Applies an entity's events with a behavior instance of its own, and tracks whether any are missing. The handlers get their states as on
+ * the leader, except that every large one is changed in place. Used by one thread at a time.
  */
 final class EntityReplay<Command> {
     private static final String INCOMPLETE =
             "its history is incomplete: some of its events are not retained (uitto.events.keep)";
 
     private final KryoCodec codec;
-    private final HandlerRunner<Command, Object, Object> behavior;
+    private final MutableStateCopier copier;
+    private final HandlerRunner<Command, Object, Object> runner;
 
-    private Object state;
+    /** Null if the next event is applied to the empty state. */
+    private @Nullable Life<Object> life;
+
+    /** The number of the last event, even if that has failed or has deleted the entity. */
     private long sequenceNr;
-
-    /** If not, the next event is applied to the empty state. */
-    private boolean exists;
 
     /** Why the state is unknown, until the entity is created again. */
     private Optional<String> refusal = Optional.empty();
 
-    @SuppressWarnings("unchecked") // It only receives its own events and states.
-    EntityReplay(ReplicatedBehavior<Command, ?, ?> created, KryoCodec codec) {
-        var own = (ReplicatedBehavior<Command, Object, Object>) created;
-        this.codec = codec;
-        this.behavior = HandlerRunner.ofEntity(own, MutableStateCopier.ofEntities(codec));
+    private boolean isImportRunning;
 
-        this.state = behavior.emptyState();
+    @SuppressWarnings("unchecked") // It only receives its own events and states.
+    EntityReplay(ReplicatedBehavior<Command, ?, ?> behavior, KryoCodec codec) {
+        this.codec = codec;
+        this.copier = MutableStateCopier.ofEntities(codec);
+        this.runner = HandlerRunner.ofEntity((ReplicatedBehavior<Command, Object, Object>) behavior, copier);
     }
 
     void apply(EntityHistory.Page page) {
         if (page.followsGap()) {
             refusal = Optional.of(INCOMPLETE);
         }
-        for (Persisted command : page.commands()) {
-            if (command.events().get(0) instanceof Happened first && startsEntity(first.sequenceNr())) {
-                reset();
-            }
-            for (Object event : command.events()) {
-                if (event instanceof Happened happened) {
-                    apply(happened.numbered());
-                } else {
+        page.entries().forEach(this::apply);
+    }
+
+    private void apply(HistoryEntry entry) {
+        boolean mayStartLife = true;
+        for (EntityEvent event : entry.events()) {
+            if (event instanceof Happened happened) {
+                if (mayStartLife && startsLife(happened.sequenceNr())) {
                     reset();
                 }
+                apply(happened.numbered());
+            } else {
+                reset();
             }
+            mayStartLife = entry.source() == Source.COMMAND; // Imported events can share a number.
         }
+        isImportRunning = entry.source() == Source.RUNNING_IMPORT;
     }
 
     /**
-     * Numbers start again after an entity has deleted itself. Otherwise, event 1 may follow events from before protocol version 3, which
-     * have no numbers; a {@code PersistentBehavior} never ran with such a version.
+     * The stored numbers separate the lives, even if the present handler would not have deleted the entity. Event 1 may also follow events
+     * from before protocol version 3, which have no numbers; a {@code PersistentBehavior} never ran with such a version.
      */
-    private boolean startsEntity(long number) {
-        return number == 1 && (sequenceNr > 0 || (!exists && behavior.isPersistentBehavior()));
+    private boolean startsLife(long number) {
+        return number == 1 && (sequenceNr > 0 || runner.isPersistentBehavior());
     }
 
     private void reset() {
-        exists = false;
+        life = null;
         sequenceNr = 0;
         refusal = Optional.empty();
     }
 
+    /** Applies the next event of the present life. */
     void apply(NumberedEvent event) {
-        if (event.event() instanceof ImportedState || behavior.isDurableState()) { // It replaces the whole state.
+        if (event.event() instanceof ImportedState || runner.isDurableState()) { // It replaces the whole state.
             reset();
         }
         sequenceNr = event.sequenceNr();
+        isImportRunning = false;
         if (refusal.isEmpty()) {
             try {
-                AppliedEvent<Object> applied =
-                        behavior.apply(exists ? new Life<>(state, sequenceNr) : behavior.newLife(), event);
-                if (!behavior.isPersistentBehavior()) {
-                    Objects.requireNonNull(applied.state(), "it returned null");
-                }
-                // The first result may be a constant. Later events change a private copy in place.
-                state = applied.isInPlace() || applied.endsLife()
-                        ? applied.state()
-                        : behavior.own(behavior.lifeAfter(applied));
-                exists = !applied.endsLife();
+                life = lifeAfter(runner.apply(life == null ? runner.newLife() : life, event));
             } catch (Throwable e) {
                 refusal = Optional.of("the event handler failed for event " + sequenceNr + ", a "
                         + event.event().getClass().getName() + ": " + ApplicationExceptionPolicy.contain(e));
@@ -104,9 +103,26 @@ final class EntityReplay<Command> {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handler would not recognize a copy of its constant empty state.
+    private @Nullable Life<Object> lifeAfter(AppliedEvent<Object> applied) {
+        if (applied.endsLife()) {
+            return null;
+        }
+        Life<Object> next = runner.lifeAfter(applied);
+        boolean startsInPlace = !applied.isInPlace()
+                && next.state() != runner.emptyState()
+                && copier.sizeOfChangedState() >= MutableStateCopier.MIN_IN_PLACE_SIZE;
+        return startsInPlace ? new Life<>(runner.own(next), next.sequenceNr()) : next;
+    }
+
     /** Returns the number of the last event so far. */
     long sequenceNr() {
         return sequenceNr;
+    }
+
+    /** Returns whether the last events so far are from an import that has not finished. */
+    boolean isImportRunning() {
+        return isImportRunning;
     }
 
     /** Returns why this is not the state after event {@code lastSequenceNr}, if there is a reason. */
@@ -117,13 +133,13 @@ final class EntityReplay<Command> {
     /** Returns the stored form of the state; null if the entity has deleted itself. */
     @Nullable
     RestingValue serialized() throws KryoSerializationException {
-        return exists ? codec.rest(behavior.toSnapshot(state)) : null;
+        return life == null ? null : codec.rest(runner.toSnapshot(life.state()));
     }
 
     /** Returns the timer deadlines of the state. A timer that is among the {@code running} ones keeps its deadline. */
     long[] times(long[] running, long nowMillis) {
-        return behavior.hasTimers() && exists && state != null
-                ? new NestedBehaviorTimers<>(behavior::timers).after(state, running, state, nowMillis)
-                : EntityRecord.NO_TIMERS;
+        return life == null
+                ? EntityRecord.NO_TIMERS
+                : new NestedBehaviorTimers<>(runner::timers).after(life.state(), running, life.state(), nowMillis);
     }
 }

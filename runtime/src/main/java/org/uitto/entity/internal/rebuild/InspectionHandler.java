@@ -17,7 +17,6 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.replicated.internal.events.EventReader.Persisted;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
 /** Renders states and events as JSON for operators, whose tools do not have the application's classes. Not thread-safe. */
@@ -80,8 +79,8 @@ final class InspectionHandler {
         if (page.followsGap()) {
             lines.add(JsonWriter.toJson(Map.of("kind", "gap")));
         }
-        for (Persisted command : page.commands()) {
-            command.events().forEach(event -> lines.add(JsonWriter.toJson(fieldsOf(event, command.timeMillis()))));
+        for (HistoryEntry entry : page.entries()) {
+            entry.events().forEach(event -> lines.add(JsonWriter.toJson(fieldsOf(event, entry.timeMillis()))));
         }
         return new Reply(Status.FOUND, lines.toString(), page.isLast() ? Optional.empty() : Optional.of(page.next()));
     }

@@ -10,6 +10,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
@@ -24,7 +26,6 @@ import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
-import org.uitto.entity.internal.storage.ImportOffset;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -41,6 +42,8 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 
 /** Handles the {@link RebuildCommand}s of one group. Its replays belong to one leadership. Not thread-safe. */
 public final class RebuildHandler<Command> {
+    private static final Logger LOG = LoggerFactory.getLogger(RebuildHandler.class);
+
     /** The number of entities that a client rebuilds at a time. */
     private static final int PAGE_SIZE = 64;
 
@@ -63,6 +66,7 @@ public final class RebuildHandler<Command> {
     private final InspectionHandler inspections;
     private final Map<String, ReplayJob<Command>> jobs = new HashMap<>();
     private long appliedIndex;
+    private boolean hasLoggedRunningImport;
 
     public RebuildHandler(
             EntityTypeKey<Command> key,
@@ -102,25 +106,33 @@ public final class RebuildHandler<Command> {
         }
     }
 
-    /** Passes an event that the leader is about to propose to its entity's replay. A deletion or an import restarts the replay. */
-    public void onProposed(EntityEvent event, EntityTable after) {
+    /** Passes an event that the leader has accepted to its entity's replay. A new life replaces the replay, and an import restarts it. */
+    public void onProposed(EntityEvent event) {
         String id = event.entityId();
         ReplayJob<Command> job = jobs.isEmpty() ? null : jobs.get(id);
-        if (job == null
-                || !(event instanceof Happened
-                        || event instanceof EntityEvent.Deleted
-                        || event instanceof EntityEvent.Imported)) {
+        if (job == null) {
+            return;
+        } else if (event instanceof EntityEvent.Imported || RebuiltState.isIn(event)) {
+            cancel(id);
             return;
         }
         try {
-            if (event instanceof Happened happened && !RebuiltState.isIn(event) && after.findOwned(key, id) != null) {
-                job.onProposed(happened.numbered());
-            } else {
-                cancel(id);
+            if (job.isOutdatedBy(event)) {
+                job.cancel();
+                job = job.next(newReplay(id));
+                jobs.put(id, job);
             }
-        } catch (KryoSerializationException e) {
-            cancel(id); // The leader reports the error when it rejects the command.
+            if (event instanceof Happened happened) {
+                job.onProposed(happened.numbered());
+            }
+        } catch (Throwable e) {
+            ApplicationExceptionPolicy.contain(e);
+            cancel(id); // The next request starts another replay, which reports a lasting error.
         }
+    }
+
+    private EntityReplay<Command> newReplay(String id) {
+        return new EntityReplay<>(behaviors.apply(id), codec);
     }
 
     /** Keeps a pending replay until it is finished or the leadership ends, although no client asks for it. */
@@ -175,27 +187,24 @@ public final class RebuildHandler<Command> {
         EntityRecord record = recordOf(entities, id);
         long lastSequenceNr = record instanceof FailedEntityRecord failed
                 ? failed.lastSequenceNr()
-                : record == null ? 0 : record.sequenceNr();
+                : record == null ? ReplayJob.ABSENT : record.sequenceNr();
         try {
             ReplayJob<Command> job = jobs.computeIfAbsent(
-                    id, absent -> new ReplayJob<>(id, new EntityReplay<>(behaviors.apply(id), codec), history, codec));
+                    id, absent -> new ReplayJob<>(id, lastSequenceNr, newReplay(id), history, codec));
             job.requestedAtMillis = context.clock().getAsLong();
-            if (!job.catchUp(lastSequenceNr)) {
+            if (!job.catchUp()) {
                 return Outcome.of(Status.PENDING, "");
             }
             jobs.remove(id);
-            Optional<String> refusal = job.replay.refusal(record == null ? job.replay.sequenceNr() : lastSequenceNr);
-            return refusal.isPresent()
-                    ? Outcome.of(Status.REFUSED, refusal.get())
-                    : replace(entities, id, record, job.replay);
+            Optional<String> refusal = record == null ? job.refusal() : job.replay.refusal(lastSequenceNr);
+            return refusal.isPresent() ? Outcome.of(Status.REFUSED, refusal.get()) : replace(id, record, job.replay);
         } catch (Throwable e) {
             cancel(id);
             return new Outcome(Reply.of(ApplicationExceptionPolicy.contain(e)), List.of());
         }
     }
 
-    private Outcome replace(
-            EntityTable entities, String id, @Nullable EntityRecord record, EntityReplay<Command> replay)
+    private Outcome replace(String id, @Nullable EntityRecord record, EntityReplay<Command> replay)
             throws KryoSerializationException {
         RestingValue state = replay.serialized();
         List<EntityEvent> events = new ArrayList<>(List.of(RebuiltState.event(id, replay.sequenceNr(), state)));
@@ -205,17 +214,34 @@ public final class RebuildHandler<Command> {
                     Reply.of(record == null ? Status.ABSENT : Status.REMOVED, ""),
                     record != null || context.isDisputed().getAsBoolean() ? events : List.of());
         }
-        boolean hasFailed = record instanceof FailedEntityRecord;
-        long[] running = record == null ? EntityRecord.NO_TIMERS : record.times();
-        ImportOffset imported = entities.importOf(key.sliceOf(id), id);
-        // Only the last batch of an import starts the timers, because an event of the entity's own would end the
-        // import.
-        boolean mayBeImporting = imported != null && !imported.isClosed() && !hasFailed && running.length == 0;
+        long[] running = runningTimes(record);
         long[] times = replay.times(running, context.clock().getAsLong());
-        if (times.length > 0 && !mayBeImporting) {
+        // An event that a timer persists would end the import.
+        if (times.length > 0 && (running.length > 0 || !replay.isImportRunning())) {
             events.add(EntityRecord.timersSet(id, times));
+        } else if (times.length > 0 && !hasLoggedRunningImport) {
+            hasLoggedRunningImport = true;
+            LOG.warn(
+                    "A rebuild starts no timers for {} \"{}\" and other entities whose import is not recorded as finished. They start"
+                            + " with EntityImport.finish(), or with the entity's next event.",
+                    key.name(),
+                    id);
         }
-        boolean isSame = record != null && !hasFailed && record.hasStateOf(new EntityRecord(state), codec);
+        boolean isSame = record != null
+                && !(record instanceof FailedEntityRecord)
+                && record.hasStateOf(new EntityRecord(state), codec);
         return new Outcome(Reply.of(isSame ? Status.UNCHANGED : Status.CHANGED, ""), events);
+    }
+
+    /** Returns the timer deadlines of an entity, including those that are suspended because it has failed. */
+    private static long[] runningTimes(@Nullable EntityRecord record) {
+        if (record instanceof FailedEntityRecord failed) {
+            var last = failed.pending().findLast(event -> event instanceof EntityEvent.TimersSet);
+            return last.isEmpty()
+                    ? EntityRecord.NO_TIMERS
+                    : ((EntityEvent.TimersSet) last.get())
+                            .times().stream().mapToLong(Long::longValue).toArray();
+        }
+        return record == null ? EntityRecord.NO_TIMERS : record.times();
     }
 }

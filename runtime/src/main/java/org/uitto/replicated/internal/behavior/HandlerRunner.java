@@ -37,6 +37,7 @@ public final class HandlerRunner<Command, Event, State> {
     private final @Nullable SignalHandler<State> signalHandler;
     private final @Nullable StoredFormAdapter<Event, State> storedForm;
     private final @Nullable FinalStates<State> finalStates;
+    private final boolean isEntity;
     private final boolean sendsImmediately;
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
     private boolean isApplying;
@@ -54,7 +55,7 @@ public final class HandlerRunner<Command, Event, State> {
             List<Event> events, List<PostCommitSideEffect<State>> parts, State given, boolean isMutable) {}
 
     @SuppressWarnings("unchecked") // A behavior deletes states of its own type.
-    private HandlerRunner(
+    HandlerRunner(
             ReplicatedBehavior<Command, Event, State> behavior,
             MutableStateCopier copier,
             boolean isEntity,
@@ -67,6 +68,7 @@ public final class HandlerRunner<Command, Event, State> {
                 ? Inside.withState(Inside.signalHandler(behavior), isolation::forCallback)
                 : null;
         this.commandHandler = isEntity ? null : Inside.commandHandler(behavior); // Followers never need an entity's.
+        this.isEntity = isEntity;
         this.sendsImmediately = sendsImmediately;
     }
 
@@ -240,6 +242,11 @@ public final class HandlerRunner<Command, Event, State> {
         return new Life<>(emptyState(), 0);
     }
 
+    /** Returns the life that continues from {@code state}, whose events are not known. */
+    public Life<State> lifeFrom(State state) {
+        return isDeleted(state) ? newLife() : new Life<>(state, 0);
+    }
+
     /** Returns the life that the next event belongs to. */
     public Life<State> lifeAfter(AppliedEvent<State> applied) {
         return applied.endsLife()
@@ -267,6 +274,12 @@ public final class HandlerRunner<Command, Event, State> {
         boolean isInPlace = isolation.owns(state);
         ownedSequenceNr = isInPlace ? UNKNOWN : ownedSequenceNr;
         State after = callEventHandler(state, readBack, false);
+        if (after == null && isEntity && !isPersistentBehavior()) { // It could be written, but not read back.
+            throw new IllegalStateException(
+                    "The event handler of " + behavior.getClass().getName()
+                            + " returned null for " + event.event().getClass().getName()
+                            + ". An entity always has a state; to delete it, let its behavior implement Deletable.");
+        }
         ownedSequenceNr = isInPlace ? event.sequenceNr() : ownedSequenceNr;
         return new AppliedEvent<>(event, readBack, after, isDeleted(after), isInPlace);
     }
@@ -332,8 +345,11 @@ public final class HandlerRunner<Command, Event, State> {
         return isolation.declared.hasTimers();
     }
 
-    /** Returns the timers that are active in {@code state}. */
+    /** Returns the timers that are active in {@code state}. An entity has none in a null state or a deleted one. */
     public Timers<Command> timers(State state) {
+        if (isEntity && (state == null || isDeleted(state))) {
+            return Timers.none();
+        }
         return Inside.timers(behavior, hasTimers() ? isolation.forCallback(state) : state);
     }
 

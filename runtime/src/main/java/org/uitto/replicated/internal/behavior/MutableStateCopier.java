@@ -38,6 +38,9 @@ public final class MutableStateCopier {
     /** The setting with the size up to which every call gets a copy. */
     public static final String LIMIT_SETTING = "uitto.replica.always-copy-state-up-to";
 
+    /** The {@link #sizeOfChangedState} from which the state of an entity is changed in place. */
+    public static final int MIN_IN_PLACE_SIZE = 200;
+
     /** For a large state, the calls with each class of command or event that get a copy. */
     private static final int FIRST_CALLS = 5;
 

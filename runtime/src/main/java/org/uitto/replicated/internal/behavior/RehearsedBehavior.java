@@ -1,26 +1,46 @@
 package org.uitto.replicated.internal.behavior;
 
-import java.util.List;
 import java.util.function.UnaryOperator;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
 
-/** A single actor as {@code Rehearsal} runs it: through a {@link HandlerRunner}, but without a log. Not thread-safe. */
+/** A behavior as {@code Rehearsal} runs it: through a {@link HandlerRunner}, but without a log. Not thread-safe. */
 public final class RehearsedBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State>
         implements Decider<Command, Event, State> {
     private final HandlerRunner<Command, Event, State> runner;
 
-    public RehearsedBehavior(ReplicatedBehavior<Command, Event, State> behavior, MutableStateCopier copier) {
-        this.runner = HandlerRunner.ofActor(behavior, copier, true);
+    private RehearsedBehavior(HandlerRunner<Command, Event, State> runner) {
+        this.runner = runner;
+    }
+
+    /**
+     * Wraps {@code behavior}, unless it is a {@link Decider} already, like a host of entities. It runs as an entity if it can delete
+     * itself or was written for Pekko.
+     */
+    public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> of(
+            ReplicatedBehavior<Command, Event, State> behavior, MutableStateCopier copier) {
+        boolean isEntity = behavior instanceof FinalStates || behavior instanceof PersistentBehavior;
+        return behavior instanceof Decider
+                ? behavior
+                : new RehearsedBehavior<>(new HandlerRunner<>(behavior, copier, isEntity, true));
+    }
+
+    /** Like {@link #of}, for a behavior that is known to run as a single actor, which is never deleted. */
+    public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> ofActor(
+            ReplicatedBehavior<Command, Event, State> behavior) {
+        return behavior instanceof Decider
+                ? behavior
+                : new RehearsedBehavior<>(HandlerRunner.ofActor(behavior, MutableStateCopier.exact(null), true));
     }
 
     @Override
     public Decision<Event, State> decide(State state, Command command, UnaryOperator<Object> readBack) {
-        Decision<AppliedEvent<State>, State> own = runner.handle(new Life<>(state, 0), command, "", readBack);
+        Decision<AppliedEvent<State>, State> own = runner.handle(runner.lifeFrom(state), command, "", readBack);
         return own.withEvents(
                 own.events().stream()
                         .flatMap(applied -> runner.eventsOf(applied.event()).stream())
@@ -40,7 +60,8 @@ public final class RehearsedBehavior<Command, Event, State> extends ReplicatedBe
 
     @Override
     protected EventHandler<State, Event> eventHandler() {
-        return (state, event) -> runner.applyAll(state, List.of(event));
+        return (state, event) -> runner.apply(runner.lifeFrom(state), runner.toStored(event, 1, ""))
+                .state();
     }
 
     @Override

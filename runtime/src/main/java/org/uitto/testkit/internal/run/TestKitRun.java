@@ -17,6 +17,7 @@ import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.RehearsedBehavior;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
@@ -372,7 +373,7 @@ final class TestKitRun<Command, Event, State> {
             String when,
             List<DetectedBug> found) {
         ReplicatedBehavior<Command, Event, State> behavior = settings.factory().apply(values.system());
-        Rehearsal<Command, Event, State> rehearsal = Rehearsal.of(behavior);
+        Rehearsal<Command, Event, State> rehearsal = Rehearsal.of(RehearsedBehavior.ofActor(behavior));
         HandlerChecker<Command, Event, State> checker =
                 new HandlerChecker<>(nameOf(behavior), values, found::add, List::of, () -> 0);
         applied.forEach(each -> checker.requireSame(each, rehearsal.apply(each.before(), each.event()), when));

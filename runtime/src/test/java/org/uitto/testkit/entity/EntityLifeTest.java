@@ -8,6 +8,7 @@ import static org.uitto.testkit.entity.Tally.CLOSE;
 import static org.uitto.testkit.entity.Tally.DUE;
 import static org.uitto.testkit.entity.Tally.KEY;
 import static org.uitto.testkit.entity.Tally.OVERSIZED;
+import static org.uitto.testkit.entity.Tally.RESERVE;
 import static org.uitto.testkit.entity.Tally.START;
 
 import com.typesafe.config.ConfigFactory;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -256,6 +258,46 @@ class EntityLifeTest {
                     }
                     assertEquals(new Seen(DUE, 1), add(run, "running"));
                 });
+    }
+
+    @Test
+    void aRebuildResumesTheTimersOfAFailedEntity() {
+        Tally tally = new Tally(Kind.CONSTANT);
+        simulate(tally, "", run -> {
+            add(run, "native", 1, CLOSE, 77);
+            importEvents(run, "running", 0, false, 77);
+            run.runFor(Duration.ofSeconds(40));
+            tally.isFailing = true;
+            run.cluster().nodes().forEach(run.cluster().faults()::crash);
+            run.cluster().faults().healAll();
+            run.runFor(Duration.ofSeconds(5));
+            tally.isFailing = false;
+
+            assertEquals(2, run.await(rebuild(run).run()).changedCount());
+            run.runFor(Duration.ofSeconds(25));
+            assertEquals(2, add(run, "native").sequenceNr());
+            run.runFor(TIMER_DELAY);
+            assertEquals(new Seen(DUE, 1), add(run, "running"));
+        });
+    }
+
+    @Test
+    void theNextLifeGetsTheStashOnANodeAndInTheKit() {
+        Seen expected = new Seen(START + RESERVE, 1);
+        simulate(new Tally(Kind.CONSTANT), "", run -> {
+            add(run, "anna", 1);
+            CompletionStage<Seen> stashed = send(run, "anna", List.of(RESERVE));
+            add(run, "anna", CLOSE);
+            assertEquals(expected, run.await(stashed));
+        });
+
+        var kit = EventSourcedBehaviorTestKit.<Add, Added, State>create(
+                ACTORS.system(), new Tally(Kind.CONSTANT).behavior("a"));
+        TestProbe<Seen> replies = ACTORS.createTestProbe();
+        kit.initialize(new Added(1, ""));
+        kit.runCommand(new Add(List.of(RESERVE), false, replies.ref()));
+        kit.runCommand(new Add(List.of(CLOSE), false, ACTORS.system().ignoreRef()));
+        replies.expectMessage(expected);
     }
 
     @Test

@@ -47,6 +47,9 @@ final class Tally {
     /** The amount whose event is too large for the log. */
     static final int OVERSIZED = -2;
 
+    /** The amount whose command is stashed while the entity exists. */
+    static final int RESERVE = -3;
+
     /** The first amount of a life is added to this. */
     static final long START = 1_000;
 
@@ -106,6 +109,7 @@ final class Tally {
     boolean hasTimers = true;
 
     int closingAmount = CLOSE;
+    boolean isFailing;
 
     private final Kind kind;
 
@@ -149,6 +153,9 @@ final class Tally {
         @Override
         public CommandHandler<Add, Added, State> commandHandler() {
             return (state, add) -> {
+                if (add.amounts().contains(RESERVE) && lastSequenceNumber() > 0) {
+                    return Effect().stash();
+                }
                 var effect = Effect()
                         .persist(add.amounts().stream()
                                 .map(amount -> new Added(amount, amount == OVERSIZED ? "!".repeat(200_000) : ""))
@@ -166,6 +173,9 @@ final class Tally {
         @SuppressWarnings("ReferenceEquality") // As applications do.
         public EventHandler<State, Added> eventHandler() {
             return (state, added) -> {
+                if (isFailing) {
+                    throw new IllegalStateException("a faulty release");
+                }
                 boolean closes = added.amount() == closingAmount;
                 if (state instanceof Changing changing) {
                     changing.value = next(changing.value == 0, changing.value, added.amount());

@@ -21,7 +21,7 @@ public final class ProtocolVersion {
     /** Uitto 0.4: a write to one entity does not cause the reads of another to be logged; uses of etcd tokens. */
     public static final int FOURTH = 4;
 
-    /** Uitto 0.5: an identity for each life of an entity, and idempotency fingerprints that survive class changes. */
+    /** Uitto 0.5: idempotency fingerprints that survive class changes. */
     public static final int FIFTH = 5;
 
     /** The latest version that this node supports. */

@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
 import java.time.Instant;
@@ -55,6 +56,13 @@ import org.uitto.replicated.internal.tracing.CommandTracer;
 /** Enforces the package dependencies that docs/internals/architecture.md describes, for persistence and runtime. */
 @AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
+    // Included here so that the classes, which take seconds to import, are imported once.
+    @ArchTest
+    static final ArchTests PEKKO_INTERNALS = ArchTests.in(PekkoInternalsRules.class);
+
+    @ArchTest
+    static final ArchTests USER_CODE_GUARDS = ArchTests.in(UserCodeGuardRules.class);
+
     /** From the bottom up. No layer depends on a later one. */
     private static final List<List<String>> LAYERS = List.of(
             List.of(

@@ -32,6 +32,9 @@ public final class LoopbackCluster implements AutoCloseable {
     /** Settings for tests of the oldest formats, or of an upgrade. */
     public static final String FIRST_VERSION = "uitto.raft.initial-protocol-version = 1\n";
 
+    /** A single node cannot lose its leadership, so the timeout only delays its first election. */
+    private static final String ALONE = "uitto.raft.election-timeout { min = 400 ms, max = 600 ms }";
+
     private static final int PORTS_OF_A_PROCESS = 1_000;
     private static final int FIRST_PORT = 10_000 + PORTS_OF_A_PROCESS * Integer.getInteger("uitto.test.fork", 0);
     private static final AtomicInteger NEXT_PORT = new AtomicInteger();
@@ -114,6 +117,7 @@ public final class LoopbackCluster implements AutoCloseable {
                         .collect(Collectors.joining(", ", "uitto.members { ", " }"));
         return ConfigFactory.parseString(own + "\n" + others)
                 .withFallback(extra)
+                .withFallback(ConfigFactory.parseString(ports.size() == 1 ? ALONE : ""))
                 .withFallback(ConfigFactory.parseResources("loopback.conf"))
                 .withFallback(ConfigFactory.load())
                 .resolve();

@@ -114,11 +114,14 @@ final class ChangingClassesPageTest {
                         null,
                         null,
                         null,
-                        "--release",
-                        "17",
                         "-proc:none",
                         "-cp",
-                        System.getProperty("java.class.path", ""),
+                        Path.of(KryoSerializable.class
+                                        .getProtectionDomain()
+                                        .getCodeSource()
+                                        .getLocation()
+                                        .toURI())
+                                .toString(),
                         "-d",
                         classes.toString(),
                         source.toString());

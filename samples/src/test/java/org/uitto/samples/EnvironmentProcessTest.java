@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** Real processes that are configured from environment variables alone. */
@@ -51,13 +50,7 @@ class EnvironmentProcessTest {
     }
 
     private Process start(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                LocalCluster.OWN_CLASS_PATH,
-                Main.class.getName()));
+        List<String> command = TestJvm.command(Main.class.getName());
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())

@@ -52,7 +52,10 @@ class UpgradeProcessesTest {
     /** Runs a command from the released jar and returns its output. */
     private String releasedClient(LocalCluster cluster, String... command) {
         List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home", ""), "bin", "java").toString(), "-jar", released));
+                Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                released));
         line.addAll(List.of(command));
         line.addAll(List.of("--config", cluster.clientConfig().toString(), "--timeout", "60"));
         try {

@@ -143,8 +143,9 @@ class UserInputTest {
         Path recorder = Path.of("/usr/bin/script");
         Assumptions.assumeTrue(
                 Files.isExecutable(recorder), "the script program, which provides a terminal, is not installed");
-        String command = "\"$JAVA\" -cp \"$CLASSES\" org.uitto.samples.Main kv get \"$KEY\" --config \"$CLIENT\""
-                + " --timeout 120 < /dev/null";
+        String command =
+                "\"$JAVA\" -XX:TieredStopAtLevel=1 -cp \"$CLASSES\" org.uitto.samples.Main kv get \"$KEY\" --config \"$CLIENT\""
+                        + " --timeout 120 < /dev/null";
         ProcessBuilder builder = new ProcessBuilder(recorder.toString(), "-qec", command, "/dev/null")
                 .redirectErrorStream(true)
                 .redirectInput(Path.of("/dev/null").toFile());

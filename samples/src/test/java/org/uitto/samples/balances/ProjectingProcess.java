@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.projection.ProjectionBehavior;
-import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.samples.TestJvm;
 import org.uitto.tools.commandline.ActorSystems;
 
 /** Keeps the view of the balances up to date, in a process that can be killed. */
@@ -24,15 +24,7 @@ final class ProjectingProcess {
     /** Starts the process. It exits when this process does, at the latest. */
     static Process start(Path clientConfig, String database, Path output) throws IOException {
         File file = output.toFile();
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        LocalCluster.OWN_CLASS_PATH,
-                        ProjectingProcess.class.getName(),
-                        clientConfig.toString(),
-                        database)
+        return new ProcessBuilder(TestJvm.command(ProjectingProcess.class.getName(), clientConfig.toString(), database))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(file))
                 .start();

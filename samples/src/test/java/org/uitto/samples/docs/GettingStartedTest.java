@@ -149,6 +149,8 @@ class GettingStartedTest {
                 .orElseThrow();
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-Duitto.proxy.give-up-after=120s", // Waits for all three nodes to start on a busy machine.
                 "-cp",
                 classPath));

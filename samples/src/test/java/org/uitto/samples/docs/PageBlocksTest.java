@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,19 +75,24 @@ class PageBlocksTest {
     @TempDir
     private static Path folder = Path.of("");
 
+    @SuppressWarnings("NullAway.Init") // Set by createCheckout.
     private static Checkout checkout;
 
     /** A block, identified by a part of its text, and the action that tests it. */
     private record Step(String page, String part, Consumer<Block> action) {}
 
-    @BeforeAll
-    static void start() throws IOException {
-        checkout = new Checkout(folder);
+    /** Only the tests that run commands need the checkout, which takes seconds to create. */
+    private static void createCheckout() throws IOException {
+        if (checkout == null) {
+            checkout = new Checkout(folder);
+        }
     }
 
     @AfterAll
     static void stop() {
-        checkout.close();
+        if (checkout != null) {
+            checkout.close();
+        }
     }
 
     private static List<Step> scenario() {
@@ -305,6 +309,7 @@ class PageBlocksTest {
     @Tag("long")
     @TestFactory
     Stream<DynamicTest> measurementCommandsSucceed() throws IOException {
+        createCheckout();
         return measurements()
                 .filter(line -> !MEASURED_ELSEWHERE.matcher(line).find())
                 .map(line -> DynamicTest.dynamicTest(line, () -> {
@@ -338,7 +343,8 @@ class PageBlocksTest {
 
     @Tag("long")
     @TestFactory
-    Stream<DynamicTest> commandsProduceTheDocumentedOutput() {
+    Stream<DynamicTest> commandsProduceTheDocumentedOutput() throws IOException {
+        createCheckout();
         return scenario().stream().map(step -> {
             Block block = Block.with(step.page, step.part);
             return DynamicTest.dynamicTest(block.toString(), () -> step.action.accept(block));

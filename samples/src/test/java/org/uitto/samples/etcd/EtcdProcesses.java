@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.samples.TestJvm;
 
 /** Three node processes started with the {@code etcd} command. */
 final class EtcdProcesses implements AutoCloseable {
@@ -51,17 +52,12 @@ final class EtcdProcesses implements AutoCloseable {
 
     /** Starts a node, without waiting for it. */
     void start(String node) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
+        List<String> command = TestJvm.command(
                 "-Xmx256m",
-                "-cp",
-                LocalCluster.OWN_CLASS_PATH,
                 "org.uitto.samples.Main",
                 "etcd",
                 "--config",
-                cluster.configOf(node).toString()));
+                cluster.configOf(node).toString());
         command.addAll(options);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         processes.put(node, process);

@@ -6,8 +6,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.TryCatchBlock;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import java.util.List;
 import java.util.Set;
@@ -17,8 +15,7 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 
 /** Application code is guarded in one way: {@code catch (Throwable e)} and {@link ApplicationExceptionPolicy}. */
-@AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
-class UserCodeGuardTest {
+class UserCodeGuardRules {
     private static final List<String> PACKAGES = List.of(
             "org.uitto.replicated", "org.uitto.entity", "org.uitto.kryo", "org.uitto.lease", "org.uitto.events");
 

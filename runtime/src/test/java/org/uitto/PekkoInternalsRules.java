@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.CanBeAnnotated;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Compares the first table of runtime/src/test/pekko-internals.md with the bytecode of persistence and runtime. */
-@AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
-class PekkoInternalsTest {
+class PekkoInternalsRules {
     private static final Path PAGE = Path.of("../runtime/src/test/pekko-internals.md");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern INTERNAL_PACKAGE = Pattern.compile(".*\\.(internal|impl|sysmsg)(\\..*)?");
@@ -99,7 +96,7 @@ class PekkoInternalsTest {
     }
 
     private static JavaClass outermost(JavaClass type) {
-        return type.getEnclosingClass().map(PekkoInternalsTest::outermost).orElse(type);
+        return type.getEnclosingClass().map(PekkoInternalsRules::outermost).orElse(type);
     }
 
     /** Returns the name of the top-level type, without the suffix of a Scala object or its members. */

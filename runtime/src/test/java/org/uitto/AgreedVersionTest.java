@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -64,6 +65,7 @@ class AgreedVersionTest {
         assertEquals(List.of("second", "third", "late"), ran);
     }
 
+    @Tag("thorough")
     @Test
     void messagesEmbedTheirSchemaOnceTheGroupHasAgreed() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(

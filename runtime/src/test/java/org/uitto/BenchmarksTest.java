@@ -3,6 +3,7 @@ package org.uitto;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openjdk.jmh.results.RunResult;
@@ -15,6 +16,7 @@ import org.uitto.replicated.internal.replica.AskReferenceBenchmark;
 import org.uitto.replicated.internal.replica.CommandPathBenchmark;
 
 /** Smoke test of the microbenchmarks. Their results are not checked. */
+@Tag("thorough")
 class BenchmarksTest {
     @ParameterizedTest
     @ValueSource(classes = {AskReferenceBenchmark.class, CommandPathBenchmark.class, RulesBenchmark.class})

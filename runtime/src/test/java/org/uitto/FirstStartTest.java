@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.role.internal.RaftSetup;
 
 /** Tests what the nodes of a new cluster log while they are started manually, one after the other. */
+@Tag("thorough")
 @Timeout(180)
 class FirstStartTest {
     private static final String NEW = ": group one is new here, and bootstraps once all its members have been started";

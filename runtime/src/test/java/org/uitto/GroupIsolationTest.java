@@ -53,6 +53,7 @@ class GroupIsolationTest extends LoopbackGroups {
         });
     }
 
+    @Tag("thorough")
     @Test
     void stoppingAGroupOnItsLeaderTransfersLeadershipFirst() throws Exception {
         startCounter("one");

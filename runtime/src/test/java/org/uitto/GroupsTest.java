@@ -51,6 +51,7 @@ class GroupsTest extends LoopbackGroups {
         return joined(raft("c").operations().groups(cluster.contact(node), TIMEOUT));
     }
 
+    @Tag("thorough")
     @Test
     void aGroupStartedWhileStoppingEventuallyRuns() throws Exception {
         startCounter("one");
@@ -68,6 +69,7 @@ class GroupsTest extends LoopbackGroups {
         assertEquals(2, increment("a", "one"));
     }
 
+    @Tag("thorough")
     @Test
     void stoppingAnUnknownGroupCompletesImmediately() throws Exception {
         joined(raft("a").stop("nothing"));
@@ -75,6 +77,7 @@ class GroupsTest extends LoopbackGroups {
         assertEquals(List.of(), raft("a").groups());
     }
 
+    @Tag("thorough")
     @Test
     @DisplayName("G7 leadership moves to the preferred nodes")
     void leadersMoveToTheirPreferredNodes() throws Exception {
@@ -111,6 +114,7 @@ class GroupsTest extends LoopbackGroups {
         }
     }
 
+    @Tag("thorough")
     @Test
     void manyGroupsAreStartedAndStoppedAtOnce() throws Exception {
         int count = 20;

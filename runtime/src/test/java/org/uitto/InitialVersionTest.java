@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.backup.BackupChain;
@@ -89,6 +90,7 @@ class InitialVersionTest {
         assertEquals(PRESENT, start("second", "a"));
     }
 
+    @Tag("thorough")
     @Test
     void aNewGroupFollowsItsClusterBeforeAndAfterAnUpgrade() {
         restart("a", PINNED + disk("a"));
@@ -105,6 +107,7 @@ class InitialVersionTest {
         assertEquals(PRESENT, start("after", "a"));
     }
 
+    @Tag("thorough")
     @Test
     void aNodeWithALostDiskLearnsTheVersionFromANodeThatRunsNoGroup() {
         cluster = clusterOf("a", "b");
@@ -119,6 +122,7 @@ class InitialVersionTest {
     }
 
     /** Like the data of an earlier release, restored data has logs but no record of the cluster's version. */
+    @Tag("thorough")
     @Test
     void logsWithoutARecordAreNotTakenForANewCluster() throws Exception {
         restart("a", PINNED + disk("a"));
@@ -140,6 +144,7 @@ class InitialVersionTest {
         assertEquals(3, start("late", "a"));
     }
 
+    @Tag("thorough")
     @Test
     void theFirstCommandsOfANewClusterMayBeLarge() {
         cluster = clusterOf("a", "b", "c");

@@ -89,6 +89,7 @@ class LargeStateTest {
         assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
     }
 
+    @Tag("thorough")
     @Test
     void streamsAStateOfSeveralMegabytes() throws IOException {
         assertSurvivesRestartTransferAndRestore(200);

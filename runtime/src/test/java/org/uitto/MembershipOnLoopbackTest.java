@@ -145,6 +145,7 @@ class MembershipOnLoopbackTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aRemovedLeaderStepsDownAndCanBeStopped() throws Exception {
         NodeId leader = leader();
@@ -156,6 +157,7 @@ class MembershipOnLoopbackTest {
         assertEquals(2, increment(client));
     }
 
+    @Tag("thorough")
     @Test
     void refusesAnInvalidChangeWithTheReason() throws Exception {
         MembershipOutcome nonMember = change(MembershipChange.NONE.removing(D), TIMEOUT);
@@ -249,6 +251,7 @@ class MembershipOnLoopbackTest {
         assertEquals(Result.NOT_LEADER, outcome.result());
     }
 
+    @Tag("thorough")
     @Test
     void refusesANodeWithADifferentName() throws Exception {
         String atA = cluster.contact("a");

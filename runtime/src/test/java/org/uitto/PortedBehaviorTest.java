@@ -200,6 +200,7 @@ class PortedBehaviorTest {
                 "a");
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aMutableStateHasPekkosSemantics(boolean isEntity, @TempDir Path data) throws Exception {
@@ -295,6 +296,7 @@ class PortedBehaviorTest {
         assertEquals(1, outcome.state().subscribers.size());
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theTestKitFailsOnOneValueThatCannotBeSerialized(boolean isEntity) {

@@ -9,10 +9,12 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests when a node reports that it is ready. */
+@Tag("thorough")
 @Timeout(120)
 class ReadinessTest {
     private static final Config IN_MEMORY =

@@ -157,6 +157,7 @@ class RemotelyStoppedActorsTest {
         assertEquals(0, value(client, Raft.get(client).ref(Counter.Command.class, "counter")));
     }
 
+    @Tag("thorough")
     @Test
     void doesNotRestartADeliberatelyStoppedReplica() throws Exception {
         Raft.get(node).stop("counter").toCompletableFuture().get();

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
@@ -28,6 +29,7 @@ class ReplicatedCounterTest {
     private static final Config IN_MEMORY =
             ConfigFactory.parseString("uitto.log.journal = \"pekko.persistence.journal.inmem\"");
 
+    @Tag("thorough")
     @Test
     void countsOnOneNode() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(IN_MEMORY, "a")) {
@@ -108,6 +110,7 @@ class ReplicatedCounterTest {
         return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
     }
 
+    @Tag("thorough")
     @Test
     void reportsWhyACommandWasRejected() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(IN_MEMORY, "a")) {

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.uitto.events.Events;
 import org.uitto.replicated.ReplicaStatus;
 
 /** Tests a cluster with minimal frame and message size limits, under a backlog that far exceeds one message. */
+@Tag("thorough")
 @Timeout(180)
 class SmallMessagesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

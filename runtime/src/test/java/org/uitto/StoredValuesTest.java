@@ -22,6 +22,7 @@ import org.apache.pekko.serialization.JSerializer;
 import org.apache.pekko.serialization.Serialization;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -214,6 +215,7 @@ class StoredValuesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aReplicaIsUnhealthyWhileNoSnapshotOfItsStateCanBeTaken() {
         TestProbe<Object> probe = TestProbe.create(client);

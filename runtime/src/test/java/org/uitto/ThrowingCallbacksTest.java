@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -201,6 +202,7 @@ class ThrowingCallbacksTest {
         assertTrue(String.valueOf(failure.getCause()).length() < 10_000, place.name());
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void failsOnlyTheCommand(Thrown thrown) throws Exception {

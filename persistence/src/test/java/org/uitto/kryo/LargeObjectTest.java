@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -58,6 +59,7 @@ final class LargeObjectTest extends CodecTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void limitIsExactAndAppliesPerObject() throws Exception {
         KryoSerializer serializer = serializer();

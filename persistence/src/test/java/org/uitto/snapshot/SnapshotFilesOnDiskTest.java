@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,7 @@ final class SnapshotFilesOnDiskTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void loadsIntactSnapshotsDuringConcurrentSavesAndDeletes() throws Exception {
         ExecutorService readers = Executors.newFixedThreadPool(2);

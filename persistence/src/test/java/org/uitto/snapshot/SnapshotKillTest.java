@@ -30,6 +30,7 @@ final class SnapshotKillTest {
     @TempDir
     Path folder = Path.of("");
 
+    @Tag("thorough")
     @Test
     void nothingAcknowledgedIsLostWhenTheProcessIsKilled() throws IOException, InterruptedException {
         killAndCheck(FEW);

@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.Counter;
@@ -69,6 +70,7 @@ class InboundLimitsTest {
                 .get(70, TimeUnit.SECONDS);
     }
 
+    @Tag("thorough")
     @Test
     void closesOnlyConnectionsWithoutACompleteFirstMessage() throws Exception {
         try (LoopbackCluster cluster = cluster("first-message-within = 3 s")) {

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,6 +149,7 @@ class BackupTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void waitsForAClusterThatIsStillStarting() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(SETTINGS), "a")) {

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.LoopbackCluster;
@@ -93,6 +94,7 @@ class SagaOperationsTest {
                                 == count);
     }
 
+    @Tag("thorough")
     @Test
     void bothSurviveASplitASnapshotAndARestart() {
         stash("a", Task.TIMER, Task.ASK);

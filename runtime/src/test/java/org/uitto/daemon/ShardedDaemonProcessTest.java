@@ -101,6 +101,7 @@ class ShardedDaemonProcessTest {
         system.getWhenTerminated().toCompletableFuture().join();
     }
 
+    @Tag("thorough")
     @Test
     void rebalancesWhenANodeJoinsAndWhenItLeaves() {
         init("a", cluster.startNode("a"), 5, "stop");

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -140,6 +141,7 @@ class EntityFailuresTest {
     }
 
     /** Includes timers, deletions, restarts with every fault, and states that span several snapshot chunks. */
+    @Tag("thorough")
     @Test
     void convergesToTheBytesOfAReplicaThatNeverFailed() throws IOException {
         List<String> lines = List.of(POISON, POISON, Notebook.END, Notebook.REMIND, "a", "b", "é".repeat(70_000));

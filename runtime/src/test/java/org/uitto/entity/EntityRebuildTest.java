@@ -167,6 +167,7 @@ class EntityRebuildTest {
                         TIMEOUT));
     }
 
+    @Tag("thorough")
     @Test
     void replaysOnlyTheEventsSinceADeletionAnErasureOrAnImportedSnapshot() {
         start(SHORT_LOG, "a");
@@ -243,6 +244,7 @@ class EntityRebuildTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void refusesAnIncompleteHistoryAndAFailingHandlerByName() {
         start(SHORT_LOG + "uitto.events.keep = log", "a");
@@ -263,6 +265,7 @@ class EntityRebuildTest {
         assertEquals("{\"kind\":\"gap\"}", history("old").get(0));
     }
 
+    @Tag("thorough")
     @Test
     void catchesUpWithAnEntityThatIsNeverIdle() {
         start("", "a");
@@ -284,6 +287,7 @@ class EntityRebuildTest {
         assertEquals(expected, pay("busy", 0));
     }
 
+    @Tag("thorough")
     @Test
     void repairsAFailedEntity() {
         start("", "a");
@@ -371,6 +375,7 @@ class EntityRebuildTest {
         assertEquals(3, pay("till-1", 0));
     }
 
+    @Tag("thorough")
     @Test
     void anOptionalSnapshotThatCannotBeReadIsReplacedByTheEvents() {
         start("uitto.snapshot-store.snapshot-is-optional = true", "a");
@@ -396,6 +401,7 @@ class EntityRebuildTest {
         waitAtMost(TIMEOUT).until(() -> events("ticking").size() > count + 2);
     }
 
+    @Tag("thorough")
     @Test
     void reportsARemovalAndRestoresWhatAFaultyHandlerHasDeleted() {
         start("", "a");
@@ -418,6 +424,7 @@ class EntityRebuildTest {
         assertEquals(List.of(0L, 0L), counts(rebuild().only("deleted").run()));
     }
 
+    @Tag("thorough")
     @Test
     void recoversMoreEntitiesThanItReplaysAtATime() {
         start("", "a");

@@ -125,6 +125,7 @@ class EntitySimulationTest {
                 .check(Models.sequential());
     }
 
+    @Tag("thorough")
     @Test
     void reportsOneGroupCountDespiteDifferentSettings() {
         AtomicInteger made = new AtomicInteger();

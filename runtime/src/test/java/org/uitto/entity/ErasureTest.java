@@ -265,6 +265,7 @@ class ErasureTest {
         joined(AskPattern.ask(Raft.get(system).ref(Object.class, group), command, PATIENCE, system.scheduler()));
     }
 
+    @Tag("thorough")
     @Test
     void isRefusedBeforeTheUpgrade() throws Exception {
         settings = LoopbackCluster.FIRST_VERSION;

@@ -142,6 +142,7 @@ class FailedEntityClusterTest {
         assertTrue(String.valueOf(message).contains("Notebook entity \"victim\""), message);
     }
 
+    @Tag("thorough")
     @Test
     void keepsTheEventsInTheLogBeforeTheUpgrade() throws Exception {
         restart("a", Fault.NONE);

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +123,7 @@ class MailboxTest {
                 .check(Models.none());
     }
 
+    @Tag("thorough")
     @Test
     void otherEntitiesOfTheSameSenderDoNotWaitAndKeepTheirPipelining() {
         simulate("", run -> {

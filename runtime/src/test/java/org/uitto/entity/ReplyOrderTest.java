@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,6 +143,7 @@ class ReplyOrderTest {
                 .commitIndex();
     }
 
+    @Tag("thorough")
     @Test
     void aRecipientOnAnUnreachableSystemDoesNotBlockTheEntity() {
         ActorSystem<Void> stopped = cluster.nodes.startClient("stopped");

@@ -7,6 +7,7 @@ import static org.uitto.internal.testing.Waiting.await;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ class SpreadOnOneNodeTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void firstAndLaterRequestsFailWithTheUnwrappedCause() {
         try (LoopbackCluster cluster = new LoopbackCluster(Purse.REGISTRATIONS, "a")) {

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Operations;
@@ -64,6 +65,7 @@ class UndeliveredCommandsTest {
         assertEquals(5, Raft.get(system).operations().undeliveredCommands());
     }
 
+    @Tag("thorough")
     @Test
     void aTellThatIsGivenUpIsReported(@TempDir Path folder) {
         try (PurseCluster cluster = new PurseCluster(folder, "uitto.proxy.give-up-after = 2 s", List.of("a"))) {
@@ -79,6 +81,7 @@ class UndeliveredCommandsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aShutdownDeliversQueuedCommands(@TempDir Path folder) {
         String settings = "pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 50 s";
@@ -96,6 +99,7 @@ class UndeliveredCommandsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aShutdownReportsWhatItCannotDeliver(@TempDir Path folder) {
         String settings = "pekko.coordinated-shutdown.phases { cluster-sharding-shutdown-region.timeout = 200 ms,"

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.Sandglass.Sand;
 import org.uitto.log.NodeId;
@@ -58,6 +59,7 @@ class WrongClockTest {
         });
     }
 
+    @Tag("thorough")
     @Test
     void timersBehindManyOthersAreCorrectedAndDeadlinesAreKept() {
         simulate(1, run -> {

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,6 +107,7 @@ class LeaseRegistryTest {
         clockNanos.addAndGet(time.toNanos());
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRestoredRegistryGrantsNothingForOneTimeout(boolean byTimeOfDay) throws Exception {
@@ -193,6 +195,7 @@ class LeaseRegistryTest {
         assertEquals(new Held(), renew(X));
     }
 
+    @Tag("thorough")
     @Test
     void aNewLeaderCountsFromWhenItWasElected() throws Exception {
         cluster.close();

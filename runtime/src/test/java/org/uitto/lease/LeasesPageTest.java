@@ -20,9 +20,11 @@ import org.apache.pekko.cluster.sbr.SplitBrainResolverSettings;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The settings in {@code docs/services/leases.md} work as written. */
+@Tag("thorough")
 class LeasesPageTest {
     private static final Pattern EXAMPLE = Pattern.compile("```hocon\n(.*?)```", Pattern.DOTALL);
 

@@ -74,6 +74,7 @@ class PekkoLeaseTest {
         return ((ReplicatedLease) lease).fencingToken().toCompletableFuture().get(90, TimeUnit.SECONDS);
     }
 
+    @Tag("thorough")
     @Test
     void onlyTheOwnerGetsAFencingTokenAndTheNextOwnersIsGreater() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(SETTINGS, "a")) {
@@ -93,6 +94,7 @@ class PekkoLeaseTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void supportsTheScalaApi() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(SETTINGS, "a")) {
@@ -115,6 +117,7 @@ class PekkoLeaseTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void anOwnerWithoutAQuorumLosesTheLeaseAndCannotReacquire() throws Exception {
         Config impatient = ConfigFactory.parseString("uitto.lease.lease-operation-timeout = 1s")

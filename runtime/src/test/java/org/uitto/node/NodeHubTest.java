@@ -17,6 +17,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.Heartbeat;
@@ -141,6 +142,7 @@ class NodeHubTest {
         return new QuiescentGroup(new GroupId(group), new Quiescent(SENDER, 3, 7));
     }
 
+    @Tag("thorough")
     @Test
     void sendsKeepAlivesForLedGroupsUntilTheyWake() {
         TestProbe<RaftInput> one = hosted("one");
@@ -166,6 +168,7 @@ class NodeHubTest {
         sent.expectNoMessage(Duration.ofMillis(100));
     }
 
+    @Tag("thorough")
     @Test
     void acknowledgesKeepAlivesAndWakesFollowersOnTimeout() {
         TestProbe<RaftInput> one = hosted("one");
@@ -200,6 +203,7 @@ class NodeHubTest {
         one.expectNoMessage(Duration.ofMillis(100));
     }
 
+    @Tag("thorough")
     @Test
     void constantlyDelayedHubStillDetectsTimeouts() {
         AtomicLong clock = new AtomicLong();

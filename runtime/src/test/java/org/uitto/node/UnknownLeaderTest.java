@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.ReplicatedActor;
 import org.uitto.core.PeerMessage;
@@ -22,6 +23,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /** A joining node must reply to a leader whose address is neither in its settings nor in its log. */
+@Tag("thorough")
 class UnknownLeaderTest {
     @Test
     void aJoiningNodeWithAnEmptyLogFollowsTheNextLeader() {

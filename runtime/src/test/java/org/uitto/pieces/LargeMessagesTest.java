@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.kryo.KryoSerializable;
@@ -95,6 +96,7 @@ class LargeMessagesTest {
         awaitIdle();
     }
 
+    @Tag("thorough")
     @Test
     void doesNotResendAMessageInTransit() {
         LargeMessages.get(there.system()).hub();
@@ -108,6 +110,7 @@ class LargeMessagesTest {
         awaitIdle();
     }
 
+    @Tag("thorough")
     @Test
     void largeMessagesDoNotBlockASmallOne() {
         LargeMessages.get(there.system()).hub();
@@ -130,6 +133,7 @@ class LargeMessagesTest {
         hub.tell(new Chunk(from, number, "", false, 1, totalBytes, 0, new byte[0]));
     }
 
+    @Tag("thorough")
     @Test
     void aFullBufferPassesUrgentMessagesAndDropsOnlyLateReplies() {
         ActorRef<Object> uploader = there.<Object>createTestProbe().getRef();
@@ -155,6 +159,7 @@ class LargeMessagesTest {
         assertEquals(0, messages.waitingFor(remote));
     }
 
+    @Tag("thorough")
     @Test
     void anAskerCanDetectAnIncomingLargeReply() throws Exception {
         ActorRef<Object> uploader = there.<Object>createTestProbe().getRef();
@@ -206,6 +211,7 @@ class LargeMessagesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void discardsMessagesThatNoReceiverAccepts() {
         send(1, LARGE);

@@ -13,6 +13,7 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.query.javadsl.ReplicatedReadJournal;
 
 /** Tests queries on a client whose factory rejects the placeholder ids. */
+@Tag("thorough")
 @Timeout(180)
 class UnknownIdsQueryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
@@ -42,6 +43,7 @@ class CompactionTest extends ScriptedGroup {
         assertHas(120);
     }
 
+    @Tag("thorough")
     @Test
     @DisplayName("D21 nodes take snapshots at different indexes, and continue to across leader changes")
     void nodesTakeSnapshotsAtDifferentIndexes() {

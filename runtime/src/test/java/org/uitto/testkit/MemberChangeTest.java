@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,6 +97,7 @@ class MemberChangeTest extends ScriptedGroup {
         return cluster.invariants().committedConfiguration();
     }
 
+    @Tag("thorough")
     @ParameterizedTest(name = "E3 E17 C5 the leader dies at step {0} of its own replacement, after {1} ms")
     @CsvSource({"1,0", "1,2", "1,20", "2,0", "2,2", "2,20", "3,0", "3,2", "3,20", "4,0", "4,2", "4,20"})
     void changeCompletesAtWhicheverStepTheLeaderCrashes(int step, long millis) {

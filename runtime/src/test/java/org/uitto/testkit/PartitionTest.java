@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
@@ -176,6 +177,7 @@ class PartitionTest extends ScriptedGroup {
         assertHas(40);
     }
 
+    @Tag("thorough")
     @Test
     @DisplayName("B8 after hours without a majority, a leader is elected as soon as there is one")
     void electsALeaderPromptlyAfterHoursWithoutAMajority() {

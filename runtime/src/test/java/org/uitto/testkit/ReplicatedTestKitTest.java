@@ -41,6 +41,7 @@ class ReplicatedTestKitTest {
         assertTrue(failure.what().contains(part), failure::getMessage);
     }
 
+    @Tag("thorough")
     @Test
     void passesACorrectBehavior() {
         TestKitReport report = kit(Tallies::new).seeds(1, 40).check(Models.sequential());
@@ -63,6 +64,7 @@ class ReplicatedTestKitTest {
         assertReports(failure, "The event handler of LooksAtTheClock is not deterministic: Noted[number=");
     }
 
+    @Tag("thorough")
     @Test
     void findsAnEventHandlerThatReadsACoarseClock() {
         assertReports(failureOf(Tallies.ReadsACoarseClock::new), "is not deterministic");
@@ -85,6 +87,7 @@ class ReplicatedTestKitTest {
         assertReports(failure, "The replicas of tally differ after index");
     }
 
+    @Tag("thorough")
     @Test
     void findsAnEventHandlerThatChangesTheState() {
         TestKitFailure failure = failureOf(Tallies.AddsInPlace::new);
@@ -128,6 +131,7 @@ class ReplicatedTestKitTest {
                 "The command handler of AddsWhileItHandles changes the state in place while handling Note[number=");
     }
 
+    @Tag("thorough")
     @Test
     void findsAStateThatIsChangedAfterItWasHandedOut() {
         assertReports(
@@ -135,6 +139,7 @@ class ReplicatedTestKitTest {
                 "A state of KeepsTheStateToChangeIt was changed after it had been passed to or returned by a handler");
     }
 
+    @Tag("thorough")
     @Test
     void findsAReplySentBeforeTheCommit() {
         TestKitFailure failure = failureOf(Tallies.RepliesAtOnce::new);
@@ -165,6 +170,7 @@ class ReplicatedTestKitTest {
         assertReports(failure, "is not linearizable: no order of the commands");
     }
 
+    @Tag("thorough")
     @Test
     void findsACommandThatGetsNoReply() {
         assertReports(failureOf(Tallies.ForgetsToReply::new), "forget to reply?");
@@ -225,6 +231,7 @@ class ReplicatedTestKitTest {
         assertEquals(3 * Seeds.count(2, 10), report.answeredCount());
     }
 
+    @Tag("thorough")
     @Test
     void movesReplicasDuringCommandsAndFaults() {
         TestKitReport report = kit(Tallies::new)
@@ -243,6 +250,7 @@ class ReplicatedTestKitTest {
         assertThrows(IllegalStateException.class, () -> kit.check(Models.sequential()));
     }
 
+    @Tag("thorough")
     @Test
     void reportsAFailedFinalAssertion() {
         TestKitFailure failure = assertThrows(

@@ -78,6 +78,7 @@ class SimulatedDiskTest {
         assertEquals(List.of(0L, 100L), recoveredTo);
     }
 
+    @Tag("thorough")
     @Test
     void keepsAPrefixOfUnsyncedWritesAfterACrash() {
         Set<Integer> survivors = new HashSet<>();

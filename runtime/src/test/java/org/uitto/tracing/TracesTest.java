@@ -36,6 +36,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.Counter;
@@ -159,6 +160,7 @@ class TracesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void eachNodeReportsAWriteSpanLinkedToItsBatch() {
         traceAll();
@@ -208,6 +210,7 @@ class TracesTest {
                 .until(() -> !writes(caller).isEmpty());
     }
 
+    @Tag("thorough")
     @Test
     void theNextLeaderContinuesTheTrace() {
         traceAll();
@@ -249,6 +252,7 @@ class TracesTest {
         return Counter.Increment.class.getName().equals(ask.getAttributes().get(SpanAttributes.COMMAND));
     }
 
+    @Tag("thorough")
     @Test
     void tracesFailuresAndReads() {
         traceAll();
@@ -271,6 +275,7 @@ class TracesTest {
         assertEquals(StatusCode.UNSET, span(caller, "uitto.read").getStatus().getStatusCode());
     }
 
+    @Tag("thorough")
     @Test
     void tracesNothingIfUnboundUnsampledOrClosed() {
         inSpan(() -> increment().toCompletableFuture().join());

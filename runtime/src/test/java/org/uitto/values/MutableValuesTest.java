@@ -43,6 +43,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -341,6 +342,7 @@ class MutableValuesTest {
                 (map, value) -> map.updated(map.size(), value));
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void rejectedCommandsAndARestartLeaveNoTrace(boolean hasEntities, @TempDir Path data) {

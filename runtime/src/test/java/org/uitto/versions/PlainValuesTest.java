@@ -14,6 +14,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.InvalidSettings;
 import org.uitto.LoopbackCluster;
@@ -36,6 +37,7 @@ class PlainValuesTest {
                 .get(90, TimeUnit.SECONDS);
     }
 
+    @Tag("thorough")
     @Test
     void jdkValuesWorkEvenWithSerializeMessagesOn() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString(Basket.CLASSES + """

@@ -172,6 +172,7 @@ class RollingUpdateTest {
         awaitAgreement("a", "b", "c");
     }
 
+    @Tag("thorough")
     @Test
     void eventsOfAnUnknownClassAreAppliedAfterTheUpdate() throws Exception {
         startBefore("a");
@@ -192,6 +193,7 @@ class RollingUpdateTest {
         awaitAgreement("a", "b", "c");
     }
 
+    @Tag("thorough")
     @Test
     void aLeaderThatSkippedEventsServesNoCommands() throws Exception {
         startBefore("a");

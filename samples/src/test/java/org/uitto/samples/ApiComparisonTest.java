@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shows that {@link ReleasedApiTest} detects the changes that it forbids. */
+@Tag("thorough")
 class ApiComparisonTest {
     private static final String INTERNAL_API = "@org.apache.pekko.annotation.InternalApi ";
 

@@ -102,6 +102,7 @@ class BackupPipeTest {
         assertTrue(restored.out().startsWith("Restored 1 group to node x"), restored::toString);
     }
 
+    @Tag("thorough")
     @Test
     void aClosedPipeFailsTheBackup() throws IOException {
         OutputStream closed = OutputStream.nullOutputStream();
@@ -113,6 +114,7 @@ class BackupPipeTest {
         assertTrue(run.err().startsWith("No backup was made."), run::toString);
     }
 
+    @Tag("thorough")
     @Test
     void aNamedPipeWorksInBothDirections() throws IOException, InterruptedException {
         String pipe = folder.resolve("fifo").toString();
@@ -126,6 +128,7 @@ class BackupPipeTest {
         assertTrue(preview.join().out().contains("counter: up to entry"), preview.join()::toString);
     }
 
+    @Tag("thorough")
     @Test
     void incrementalBackupsNeedFiles() throws IOException {
         String first = folder.resolve("first").toString();

@@ -23,6 +23,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ import org.uitto.tools.cli.OperatorCommand;
 import org.uitto.tools.server.ServingNode;
 
 /** No module uses the JVM's common pool, which the application may block. The laboratory runs in its own processes and is exempt. */
+@Tag("thorough")
 class CommonPoolArchitectureTest {
     @ParameterizedTest
     @ValueSource(

@@ -100,6 +100,7 @@ class MakeCertificatesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void rejectsAWrongPasswordOrAMissingCaKey() throws Exception {
         make(folder());

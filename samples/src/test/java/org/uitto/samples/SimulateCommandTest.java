@@ -40,6 +40,7 @@ class SimulateCommandTest {
         assertTrue(run.out().contains("never: "), run.out());
     }
 
+    @Tag("thorough")
     @Test
     void isDeterministicForASeed() throws IOException {
         JsonNode first =
@@ -63,6 +64,7 @@ class SimulateCommandTest {
         assertTrue(result.get("faults").get("MOVE").asInt() > 0, result::toString);
     }
 
+    @Tag("thorough")
     @Test
     void runsAnOperatorsActions() throws IOException {
         CommandRun run = CommandRun.of("simulate", "--operators", "--seed", "1", "--json");
@@ -73,6 +75,7 @@ class SimulateCommandTest {
         assertTrue(result.get("operations").asInt() > 0 && result.get("faults").size() > 0, result::toString);
     }
 
+    @Tag("thorough")
     @Test
     void runsASplit() throws IOException {
         CommandRun run = CommandRun.of("simulate", "--splits", "--seed", "1", "--json");

@@ -226,6 +226,7 @@ final class CorruptionTest {
         assertEquals(5, damage.sequenceNr().orElseThrow());
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(ints = {1, 3_900_000})
     void withoutCheckpointTheNextGroupRevealsACorruptFullGroup(int damagedBytes) throws IOException {

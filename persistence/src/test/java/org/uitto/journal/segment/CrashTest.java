@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CrashTest {
     private static final int GROUPS = 60;
 
+    @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void nothingAcknowledgedIsLostInACrashAtAnyStep(SimulatedDirectory.Survivors leaves) throws IOException {

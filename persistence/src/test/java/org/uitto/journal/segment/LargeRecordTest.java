@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.ChildJvm;
 
 /** A record is written and read in chunks, so it does not need direct memory of its own size. */
+@Tag("thorough")
 @Timeout(120)
 final class LargeRecordTest {
     @TempDir

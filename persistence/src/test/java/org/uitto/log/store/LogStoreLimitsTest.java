@@ -12,6 +12,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.log.EntryBatch;
@@ -107,6 +108,7 @@ class LogStoreLimitsTest {
         assertEquals(contents(log), contents(written(SMALL, List.of())));
     }
 
+    @Tag("thorough")
     @Test
     void splitsASingleOversizedWrite() {
         EntriesAppended first = appended(LogPosition.ZERO, 200, 1000);

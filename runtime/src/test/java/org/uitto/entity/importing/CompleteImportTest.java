@@ -122,6 +122,7 @@ class CompleteImportTest {
                         .runWith(Sink.seq(), system)));
     }
 
+    @Tag("thorough")
     @Test
     void followsAnApplicationThatDeletesEventsBetweenRuns() throws Exception {
         upgrade();
@@ -141,6 +142,7 @@ class CompleteImportTest {
         assertSkipped(outcome, "used", "has persisted events of its own since event 1");
     }
 
+    @Tag("thorough")
     @Test
     void namesEachEntityWhoseSnapshotCannotBeUsed() throws Exception {
         persist("anna", 1, 700L);
@@ -164,6 +166,7 @@ class CompleteImportTest {
         assertEquals(0, get(ClusterSharding.get(system).count(key, TIMEOUT)));
     }
 
+    @Tag("thorough")
     @Test
     void appliesTypedEventAdapterAndRefusesToSkipIt() throws Exception {
         persist(new FormerTill(persistenceId("anna"), "euros", NO_SNAPSHOT), List.of(3L));
@@ -175,6 +178,7 @@ class CompleteImportTest {
         assertEquals(300, add("anna", 0));
     }
 
+    @Tag("thorough")
     @Test
     void warnsIfTranslationMayHaveReplacedTheAdapter() throws Exception {
         persist(new FormerTill(persistenceId("anna"), "cents", NO_SNAPSHOT), List.of(3L));
@@ -186,6 +190,7 @@ class CompleteImportTest {
         assertTrue(outcome.toString().contains("withEventAdapter"), outcome::toString);
     }
 
+    @Tag("thorough")
     @Test
     void readsHistoriesOfSeveralPages() throws Exception {
         persist(new FormerTill(persistenceId("anna"), "", NO_SNAPSHOT), Collections.nCopies(801, 1L));
@@ -194,6 +199,7 @@ class CompleteImportTest {
         assertEquals(801, add("anna", 0));
     }
 
+    @Tag("thorough")
     @Test
     void failsIfTheJournalDisappearsAfterTheIdsWereListed() throws Exception {
         persist("anna", NO_SNAPSHOT, 1L);
@@ -237,6 +243,7 @@ class CompleteImportTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void refusesPluginsOfAnotherKind() {
         assertThrows(

@@ -24,6 +24,7 @@ import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.typed.NoOpEventAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.LoopbackCluster;
@@ -100,6 +101,7 @@ class EntityImportTest {
         assertEquals(3, joined(ClusterSharding.get(system).count(Wallet.KEY, TIMEOUT)));
     }
 
+    @Tag("thorough")
     @Test
     void resumesAnInterruptedRun() throws Exception {
         long[] many = LongStream.rangeClosed(1, 20_000).toArray();
@@ -117,6 +119,7 @@ class EntityImportTest {
         assertEquals(Content.of(many), contentOf("anna"));
     }
 
+    @Tag("thorough")
     @Test
     void doesNotImportAPartiallyReadEvent() throws Exception {
         journal.writeAsOne("Wallet|anna", (Object[]) paid(1, 2));
@@ -129,6 +132,7 @@ class EntityImportTest {
         assertEquals(Content.of(1, 2), contentOf("anna"));
     }
 
+    @Tag("thorough")
     @Test
     void reportsSkippedEntitiesAndImportsTheRest() throws Exception {
         joined(wallet("own").<Content>ask(replyTo -> new Wallet.Pay(1, replyTo), TIMEOUT));
@@ -162,6 +166,7 @@ class EntityImportTest {
         assertEquals(Content.of(1, 2, 3), contentOf("good"));
     }
 
+    @Tag("thorough")
     @Test
     void anEntityWithItsOwnEventsRefusesImportsUntilReset() throws Exception {
         journal.write("Wallet|anna", (Object[]) paid(1, 2));
@@ -183,6 +188,7 @@ class EntityImportTest {
         assertEquals(Content.of(1, 2, 3), contentOf("anna"));
     }
 
+    @Tag("thorough")
     @Test
     void translatesEventsAndKeepsAdapterOutputTogether() throws Exception {
         journal.write("Purse:anna", "1 2", "", "3");
@@ -206,6 +212,7 @@ class EntityImportTest {
                 joined(wallets().run()).reasons());
     }
 
+    @Tag("thorough")
     @Test
     void acceptsGapsOnlyIfConfigured() throws Exception {
         journal.writeAsOne("Wallet|anna");
@@ -217,6 +224,7 @@ class EntityImportTest {
         assertEquals(Content.of(1), contentOf("anna"));
     }
 
+    @Tag("thorough")
     @Test
     void timersStartWithTheFinalRun() throws Exception {
         journal.write("Wallet|anna", (Object[]) paid(Wallet.MUCH));
@@ -232,6 +240,7 @@ class EntityImportTest {
         assertEquals(complete(2, 0), joined(wallets().finish()));
     }
 
+    @Tag("thorough")
     @Test
     void anUnregisteredClassFailsTheRunNamingTheSetting() {
         journal.write("Wallet|anna", new StringJoiner("no event"));
@@ -245,6 +254,7 @@ class EntityImportTest {
         assertTrue(message.contains("java.util.StringJoiner"), message);
     }
 
+    @Tag("thorough")
     @Test
     void rejectsAPluginThatIsNotAReadJournal() {
         for (String wrong : List.of("pekko.persistence.journal.inmem", "no-journal", "", "old.")) {
@@ -257,6 +267,7 @@ class EntityImportTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void warnsThatAPluginMayNotListAllEntities() throws Exception {
         journal.write("Wallet|anna", (Object[]) paid(1));
@@ -282,6 +293,7 @@ class EntityImportTest {
                 () -> wallets().withEventAdapter(NoOpEventAdapter.instance()).run());
     }
 
+    @Tag("thorough")
     @Test
     void distinguishesAHarmlessGapFromAConcurrentDeletion() throws Exception {
         for (String id : List.of("Wallet|dropped", "Wallet|deleted")) {
@@ -304,6 +316,7 @@ class EntityImportTest {
         assertEquals(Set.of("Wallet|deleted"), outcome.reasons().keySet());
     }
 
+    @Tag("thorough")
     @Test
     void failsIfNoPersistenceIdHasThePrefix() {
         journal.write("Purse|anna", (Object[]) paid(1));

@@ -29,6 +29,7 @@ import org.apache.pekko.remote.artery.ArteryTransport;
 import org.apache.pekko.remote.artery.Association;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.Counter;
@@ -60,6 +61,7 @@ class QuarantineRemoverTest {
         cluster.close();
     }
 
+    @Tag("thorough")
     @Test
     void reachesANodeWhoseHandshakeArrivesJustAfterTheTimeout() throws Exception {
         AbortDelayingMailbox.released = false;

@@ -9,12 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.simulate.raft.RunSetup;
 import org.uitto.testkit.internal.support.Fault;
 
 /** Tests the faults and settings that are generated for simulation runs. */
 class FaultGeneratorTest {
+    @Tag("thorough")
     @Test
     void injectsEveryKindOfFault() {
         Set<String> all = EnumSet.complementOf(EnumSet.copyOf(Fault.ADMINISTRATIVE)).stream()
@@ -29,6 +31,7 @@ class FaultGeneratorTest {
         assertEquals(all, injected);
     }
 
+    @Tag("thorough")
     @Test
     void generatesADifferentMixForEachSeed() {
         Set<Map<String, Integer>> mixes = LongStream.rangeClosed(1, 20)

@@ -171,6 +171,7 @@ class LeaseReadTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     @DisplayName("F5 a lease longer than the minimum election timeout is detected")
     void detectsALeaseThatIsTooLong() {

@@ -203,6 +203,7 @@ class ChatServerTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void rateLimitsAFloodAndServesOthers() {
         try (ChatClient hostile = join("Flood");
@@ -230,6 +231,7 @@ class ChatServerTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void closesAConnectionThatNeverReads() throws IOException {
         try (ChatClient writer = join("Väinö")) {

@@ -81,6 +81,7 @@ class MovedAccountsTest {
                 .balance();
     }
 
+    @Tag("thorough")
     @Test
     void importedAccountsKeepTheirBalances() throws Exception {
         get(former.pay("anna", List.of(100L, -30L)));

@@ -211,6 +211,7 @@ class MetricsPageTest {
         assertEquals(alerts, found(Pattern.compile("(?m)^### (Uitto\\w+)$"), operations));
     }
 
+    @Tag("thorough")
     @Test
     void servesMetricsOnlyForKnownHostNames() throws IOException {
         WebAddress address = new WebAddress("127.0.0.1", LoopbackPorts.one());

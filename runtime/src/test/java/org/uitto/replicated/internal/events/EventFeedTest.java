@@ -22,6 +22,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.FailAfterWriteJournal;
 import org.uitto.history.EventPage;
@@ -222,6 +223,7 @@ class EventFeedTest {
         assertEquals(3, page.lastIndex());
     }
 
+    @Tag("thorough")
     @Test
     void reportsTheOldestEventAvailableOnAnyNode() throws Exception {
         baseIndex = 30;
@@ -379,6 +381,7 @@ class EventFeedTest {
         });
     }
 
+    @Tag("thorough")
     @Test
     void theOnlyReplicaKeepsItsLogWhileEventsCannotBeStored() throws Exception {
         EventRetention retention = new EventRetention(true, Optional.empty(), "uitto/only/events/a", Optional.empty());

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.history.EventPage;
@@ -221,6 +222,7 @@ class LocalFirstEventPagesTest {
         assertEquals("own", sourceOfPageFrom(200));
     }
 
+    @Tag("thorough")
     @Test
     void aReplicaSkipsEventsOnlyIfAllMembersLackThem() throws Exception {
         contacts.addAll(List.of("joined", "starting", "down"));

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.ReplicationException;
 
@@ -44,6 +45,7 @@ class CommandRouterTest {
                 .toCompletableFuture();
     }
 
+    @Tag("thorough")
     @Test
     void aCommandWaitsItsFullTimeoutDespiteEarlierFailures() {
         CommandRouter router = new CommandRouter(

@@ -252,6 +252,7 @@ class AuthTest {
         assertEquals(state, read);
     }
 
+    @Tag("thorough")
     @Test
     void largePreviousValuesNeedReadPermission() {
         for (int i = 0; i < 5; i++) {

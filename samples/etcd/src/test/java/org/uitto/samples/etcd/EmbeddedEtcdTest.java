@@ -55,6 +55,7 @@ class EmbeddedEtcdTest {
     }
 
     /** Clients resume a watch after UNAVAILABLE, and give it up after CANCELLED. */
+    @Tag("thorough")
     @Test
     void aWatchEndsAsUnavailableWhenTheNodeStops(@TempDir Path folder) throws Exception {
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -95,6 +96,7 @@ class EmbeddedEtcdTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void refusesTheDataOfAnotherCluster(@TempDir Path folder) {
         var others = ConfigFactory.parseString("uitto.cluster = other").withFallback(EmbeddedEtcd.single(folder));
@@ -141,6 +143,7 @@ class EmbeddedEtcdTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void advertisesTheConfiguredAddress(@TempDir Path folder) throws Exception {
         var settings = EmbeddedEtcd.single(folder)

@@ -30,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -112,6 +113,7 @@ class JetcdTest {
         return next;
     }
 
+    @Tag("thorough")
     @Test
     void deletesKeysWhenTheirLeaseExpires() throws Exception {
         KV kv = client.getKVClient();

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -76,6 +77,7 @@ class LargeRequestsTest {
         assertEquals(client.ok("kv/range", "{'key':<k>}").at("/header/revision"), response.at("/header/revision"));
     }
 
+    @Tag("thorough")
     @Test
     void eachOperationOfATransactionSeesTheEarlierOnes() {
         JsonNode results = client.ok(
@@ -92,6 +94,7 @@ class LargeRequestsTest {
         assertEquals(3, keyCount());
     }
 
+    @Tag("thorough")
     @Test
     void aBranchWithoutWritesReadsTheLatestRevision() {
         JsonNode response = client.ok(
@@ -103,6 +106,7 @@ class LargeRequestsTest {
         assertEquals(5, largeValuesIn(response));
     }
 
+    @Tag("thorough")
     @Test
     void aResponseOfGigabytesIsRefusedWithoutEffect() {
         String nested = "{'request_txn':{'success':" + Collections.nCopies(50, RANGE) + "}}";
@@ -115,6 +119,7 @@ class LargeRequestsTest {
         assertEquals(5, keyCount());
     }
 
+    @Tag("thorough")
     @Test
     void theAlarmIsListedWhileTheQuotaIsExceeded() {
         client.ok("kv/put", "{'key':<k5>,'value':'" + VALUE + "'}");
@@ -129,6 +134,7 @@ class LargeRequestsTest {
         assertFalse(client.ok("maintenance/alarm", "{}").has("alarms"));
     }
 
+    @Tag("thorough")
     @Test
     void transactionsNestUpToTheDepthThatNodesCanParse() {
         String open = "{'success':[{'request_txn':";

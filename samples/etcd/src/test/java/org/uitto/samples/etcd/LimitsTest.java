@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +148,7 @@ class LimitsTest {
         assertEquals(-1, state.compactedRevision());
     }
 
+    @Tag("thorough")
     @Test
     void refusesATransactionThatScansTheStoreThousandsOfTimes() {
         var store = store(new Limits(100, 1 << 20, 1 << 30, 1));

@@ -89,6 +89,7 @@ class PostRestoreRevisionCalculatorTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void cancelsOldWatchesAfterARebuildWithAMinimumRevision(@TempDir Path folder) throws Exception {
         Config settings =

@@ -19,6 +19,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.Serializers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.etcd.RevisionedStore.Command;
@@ -122,6 +123,7 @@ class QuietWatchTest {
         assertFalse(LIMITS.isHistoryFull(state.compacted(state.revision() - 10)));
     }
 
+    @Tag("thorough")
     @Test
     void snapshotsContainTheSummaryOnlyAfterTheUpgrade() throws Exception {
         writeElsewhere();

@@ -68,6 +68,7 @@ class CounterTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void isASum() {
         counter().nodes(5).seeds(1, 20).check(Models.of(new Sum()));

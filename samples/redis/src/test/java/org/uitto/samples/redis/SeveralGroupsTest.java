@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -200,6 +201,7 @@ class SeveralGroupsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void rejectsAChangedGroupCount(@TempDir Path data) {
         try (EmbeddedRedis first = start(data, "groups = 2");

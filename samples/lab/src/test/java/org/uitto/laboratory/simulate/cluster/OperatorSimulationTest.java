@@ -46,6 +46,7 @@ class OperatorSimulationTest {
         assertEquals(allActions(), performed);
     }
 
+    @Tag("thorough")
     @Test
     void aGrownClusterIsSplitErasedAndRecovered() {
         ClusterSimulation.run(

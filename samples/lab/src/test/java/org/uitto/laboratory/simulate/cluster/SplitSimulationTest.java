@@ -30,6 +30,7 @@ class SplitSimulationTest {
         assertTrue(run(1, SHORT_SEEDS).contains("OUTCOME: DONE"));
     }
 
+    @Tag("thorough")
     @Test
     void rebuildsChangeNoState() {
         assertTrue(rebuiltCount(15, 15) > 0); // It found a rebuild that waited for an outdated replica.
@@ -49,6 +50,7 @@ class SplitSimulationTest {
                 .sum();
     }
 
+    @Tag("thorough")
     @Test
     void aSeedRunsTheSameEachTime() {
         assertEquals(

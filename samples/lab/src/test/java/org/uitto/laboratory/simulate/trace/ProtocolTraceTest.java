@@ -62,6 +62,7 @@ class ProtocolTraceTest {
         assertEquals(TRACE, ProtocolTraceRecorder.events(1, COUNT, InjectedBug.NONE));
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(ints = {ProtocolTraceRun.MIN_EVENTS, ProtocolTraceRun.MAX_EVENTS})
     void isValidAtMinimumAndMaximumLength(int count) {

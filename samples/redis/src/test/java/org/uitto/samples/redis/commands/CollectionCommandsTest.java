@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hashes, sets and lists. */
@@ -45,6 +46,7 @@ class CollectionCommandsTest {
         assertEquals("ERR hash value is not a float", redis.lines("HINCRBYFLOAT h g 1"));
     }
 
+    @Tag("thorough")
     @Test
     void aLargeHashMatchesAReferenceMap() {
         Map<String, String> expected = new HashMap<>();

@@ -15,7 +15,8 @@ final class KryoDependenciesTest {
         noClasses()
                 .should()
                 .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("org.uitto..")
-                        .and(JavaClass.Predicates.resideOutsideOfPackages("org.uitto.kryo..", "org.uitto.failure..")))
+                        .and(JavaClass.Predicates.resideOutsideOfPackages(
+                                "org.uitto.kryo..", "org.uitto.failure..", "org.uitto.internal.testing")))
                 .check(classes);
     }
 }

@@ -34,6 +34,8 @@ public final class TestLog
     private static final int SHOWN_LINES = 150;
     private static final int SHOWN_BYTES = 64 * 1024;
 
+    private static volatile @Nullable TestLog installed;
+
     private final String folder;
     private final PrintStream console;
     private @Nullable Path file;
@@ -42,6 +44,7 @@ public final class TestLog
 
     public TestLog() {
         this(System.getProperty("uitto.test.logs", ""), System.out);
+        installed = this;
     }
 
     TestLog(String folder, PrintStream console) {
@@ -98,6 +101,16 @@ public final class TestLog
     @Override
     public void afterAll(ExtensionContext context) {
         context.getExecutionException().ifPresent(failure -> report(context, 0, failure));
+    }
+
+    /** Reports the failure of a test that is still running. */
+    static void reportNow(ExtensionContext context, Throwable failure) {
+        TestLog log = installed;
+        if (log == null || log.file == null) {
+            System.out.print(stackTrace(failure));
+        } else {
+            log.testFailed(context, failure);
+        }
     }
 
     private long length() {

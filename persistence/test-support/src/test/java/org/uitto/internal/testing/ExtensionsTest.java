@@ -1,6 +1,7 @@
 package org.uitto.internal.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -19,9 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor.Invocation;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The JUnit extensions that the build applies to every test. */
@@ -67,28 +70,40 @@ class ExtensionsTest {
     }
 
     @Test
-    void failsAnUntaggedTestThatIgnoresInterrupts() {
-        CompletableFuture<Void> never = new CompletableFuture<>();
+    void interruptsAnUntaggedTestOnItsOwnThread() {
+        Thread caller = Thread.currentThread();
+        Executable test = () -> {
+            assertSame(caller, Thread.currentThread());
+            new CountDownLatch(1).await();
+        };
 
-        AssertionError failure = assertThrows(AssertionError.class, () -> run(never::join, context()));
+        AssertionError failure = assertThrows(AssertionError.class, () -> run(test, context(), () -> {}));
 
-        assertTrue(String.valueOf(failure.getMessage()).contains("timed out after 50 ms"), failure::toString);
-        never.cancel(false);
+        assertTrue(String.valueOf(failure.getMessage()).contains("timed out"), failure::toString);
+        assertFalse(caller.isInterrupted());
     }
 
     @Test
-    void leavesATaggedTestOnItsThread() throws Throwable {
-        Thread caller = Thread.currentThread();
+    void haltsIfTheTestIgnoresTheInterrupt() {
+        CompletableFuture<Boolean> halted = new CompletableFuture<>();
 
-        run(() -> assertSame(caller, Thread.currentThread()), context("thorough"));
+        assertThrows(AssertionError.class, () -> run(halted::join, context(), () -> halted.complete(true)));
+
+        assertTrue(halted.isDone());
+    }
+
+    @Test
+    void leavesATaggedTestAlone() {
+        assertDoesNotThrow(() -> run(() -> Thread.sleep(200), context("thorough"), () -> {}));
     }
 
     @SuppressWarnings("NullAway") // JUnit's invocations return null, and the extension ignores the second argument.
-    private static void run(Runnable test, ExtensionContext context) throws Throwable {
+    private static void run(Executable test, ExtensionContext context, Runnable halt) throws Throwable {
         Invocation<Void> call = () -> {
-            test.run();
+            test.execute();
             return null;
         };
-        new UntaggedTimeout(Duration.ofMillis(50)).interceptTestMethod(call, null, context);
+        new UntaggedTimeout(Duration.ofMillis(50), (hung, failure) -> halt.run())
+                .interceptTestMethod(call, null, context);
     }
 }

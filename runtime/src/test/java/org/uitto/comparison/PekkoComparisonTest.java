@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.uitto.comparison.ScriptRun.Outcome;
+import org.uitto.internal.testing.Seeds;
 
 /**
  * Runs generated scripts on Pekko and on Uitto, and compares events, states, and the messages of each recipient.
@@ -32,7 +33,7 @@ import org.uitto.comparison.ScriptRun.Outcome;
 class PekkoComparisonTest {
     private static final List<Script> SCRIPTS = LongStream.iterate(
                     Long.getLong("uitto.first-seed", 1), seed -> seed + 1)
-            .limit(Long.getLong("uitto.seeds", 32))
+            .limit(Long.getLong("uitto.seeds", Seeds.count(8, 32)))
             .mapToObj(seed -> Script.generate(seed, Difference::isComparable))
             .toList();
 
@@ -61,6 +62,7 @@ class PekkoComparisonTest {
         }
     }
 
+    @Tag(Seeds.TAG)
     @ParameterizedTest(name = "sender on {0}, recipients on {1}")
     @CsvSource({"leader,leader", "client,client", "leader,client", "client,leader", "client,second client"})
     void generatedScriptsHaveTheSameOutcome(String sender, String receiver) throws Exception {

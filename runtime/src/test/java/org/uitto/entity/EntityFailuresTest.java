@@ -224,6 +224,7 @@ class EntityFailuresTest {
         assertEquals("", host.show("id-0"));
     }
 
+    @Tag("thorough")
     @Test
     void aSimulationReportsAnEntityThatFailsOnAFollower() {
         IdentityHashMap<Object, Integer> activations = new IdentityHashMap<>();

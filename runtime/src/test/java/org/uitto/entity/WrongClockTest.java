@@ -14,6 +14,7 @@ import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 
 /** Timers of entities after a leader whose clock was ahead. */
+@Tag("thorough")
 class WrongClockTest {
     private static final long FAR_MILLIS = Duration.ofDays(30).toMillis();
 
@@ -59,7 +60,6 @@ class WrongClockTest {
         });
     }
 
-    @Tag("thorough")
     @Test
     void timersBehindManyOthersAreCorrectedAndDeadlinesAreKept() {
         simulate(1, run -> {

@@ -155,6 +155,7 @@ class LeaseRegistryTest {
         assertEquals(new Held(), acquire(Y));
     }
 
+    @Tag("thorough")
     @Test
     void ignoresLateMessagesOfAnEarlierAttempt() throws Exception {
         LeaseOwner second = new LeaseOwner("x", 1, 2);
@@ -173,6 +174,7 @@ class LeaseRegistryTest {
         assertEquals(new NotHeld(), renew(second));
     }
 
+    @Tag("thorough")
     @Test
     void aRestartedOwnerTakesOverItsLease() throws Exception {
         LeaseOwner restarted = new LeaseOwner("x", 7, 1);
@@ -186,6 +188,7 @@ class LeaseRegistryTest {
         assertEquals(new Taken("x"), acquire(Y));
     }
 
+    @Tag("thorough")
     @Test
     void leasesAreIndependent() throws Exception {
         acquire(X);

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.testkit.Operation.Outcome;
 
@@ -191,6 +192,7 @@ class LinearizabilityCheckerTest {
                 .isLinearizable());
     }
 
+    @Tag("thorough")
     @Test
     void decidesAboutAHundredThousandOperationsOverFiftyKeysInFewSteps() {
         int count = 100_000;

@@ -70,11 +70,13 @@ class ReplicatedTestKitTest {
         assertReports(failureOf(Tallies.ReadsACoarseClock::new), "is not deterministic");
     }
 
+    @Tag("thorough")
     @Test
     void findsAnEventHandlerThatUsesRandomNumbers() {
         assertReports(failureOf(Tallies.UsesRandomNumbers::new), "is not deterministic");
     }
 
+    @Tag("thorough")
     @Test
     void detectsDivergenceWithoutHandlerChecks() {
         TestKitFailure failure = assertThrows(
@@ -114,6 +116,7 @@ class ReplicatedTestKitTest {
         kit(Tallies.RepliesByTell::new).seeds(1, 2).check(Models.sequential());
     }
 
+    @Tag("thorough")
     @Test
     void doesNotPassWhenHardlyAnyCommandGetsAReply() {
         TestKitFailure failure = assertThrows(
@@ -124,6 +127,7 @@ class ReplicatedTestKitTest {
         assertReports(failure, "closed");
     }
 
+    @Tag("thorough")
     @Test
     void findsACommandHandlerThatChangesTheState() {
         assertReports(
@@ -197,6 +201,7 @@ class ReplicatedTestKitTest {
         assertTrue(Files.readString(folder.resolve("tally-1.svg")).startsWith("<svg "));
     }
 
+    @Tag("thorough")
     @Test
     void replayOfASeedIsDeterministic() {
         var kit = kit(Tallies::new);

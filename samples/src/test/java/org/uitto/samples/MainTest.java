@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -230,6 +231,7 @@ class MainTest {
                 run.err());
     }
 
+    @Tag("thorough")
     @Test
     void reportsThatNoLeaderAcceptedTheCommand(@TempDir Path folder) throws IOException {
         String client = "include required(\"" + Path.of("../config/client.conf").toAbsolutePath() + "\")\n";
@@ -277,6 +279,7 @@ class MainTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     @Timeout(60)
     void stopsWatchingWhenOutputIsClosed(@TempDir Path folder) throws IOException {

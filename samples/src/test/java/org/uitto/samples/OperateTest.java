@@ -21,6 +21,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +118,7 @@ class OperateTest {
                                 .toList());
     }
 
+    @Tag("thorough")
     @Test
     void theScriptPassesOnArgumentsOutputAndExitCode() throws Exception {
         String jar = jar();
@@ -130,6 +132,7 @@ class OperateTest {
         assertTrue(refused.text().contains("no such file.conf"), refused::text);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"config/uitto", "uitto-samples"})
     void theDocumentedCommandsInstallBashCompletion(String command) throws Exception {

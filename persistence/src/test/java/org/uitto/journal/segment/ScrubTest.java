@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,6 +68,7 @@ class ScrubTest {
         assertEquals(List.of(), script.warnings);
     }
 
+    @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void canBeRepeatedAfterACrashAtAnyStep(SimulatedDirectory.Survivors survivors) throws IOException {

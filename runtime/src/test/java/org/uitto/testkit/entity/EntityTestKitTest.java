@@ -42,6 +42,7 @@ class EntityTestKitTest {
                 kit.replay("2", EntityTestKitTest::payAndCheck).text());
     }
 
+    @Tag("thorough")
     @Test
     void reportsARejectedCommandWithoutIrrelevantFaults() {
         TestKitFailure failure = assertThrows(

@@ -31,7 +31,6 @@ import org.uitto.log.Lineage;
 import org.uitto.log.store.NotedNumber;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
-import org.uitto.replicated.internal.behavior.FinalStates;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
@@ -267,7 +266,6 @@ class ArchitectureTest {
                             HandlerRunner.class,
                             AppliedEvent.class,
                             Life.class,
-                            FinalStates.class,
                             StateReplacement.class,
                             StoredFormAdapter.class,
                             KeyedCommand.class,

@@ -1,13 +1,10 @@
 package org.uitto.entity;
 
-import org.uitto.replicated.internal.behavior.FinalStates;
-
 /**
  * Implemented by the behavior of an entity that can delete itself. The entity is deleted by an event that leads to a
  * {@linkplain #isDeleted deleted state}. A later command finds a new entity with the empty state.
  */
-public interface Deletable<State> extends FinalStates<State> {
+public interface Deletable<State> {
     /** Returns whether an entity in {@code state} is deleted. Must be a pure function, like an event handler. */
-    @Override
     boolean isDeleted(State state);
 }

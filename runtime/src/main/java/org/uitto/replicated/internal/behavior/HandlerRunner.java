@@ -36,7 +36,7 @@ public final class HandlerRunner<Command, Event, State> {
     private final StateIsolation<Event, State> isolation;
     private final @Nullable SignalHandler<State> signalHandler;
     private final @Nullable StoredFormAdapter<Event, State> storedForm;
-    private final @Nullable FinalStates<State> finalStates;
+    private final boolean isDeletable;
     private final boolean isEntity;
     private final boolean sendsImmediately;
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
@@ -54,7 +54,6 @@ public final class HandlerRunner<Command, Event, State> {
     private record Call<Event, State>(
             List<Event> events, List<PostCommitSideEffect<State>> parts, State given, boolean isMutable) {}
 
-    @SuppressWarnings("unchecked") // A behavior deletes states of its own type.
     HandlerRunner(
             ReplicatedBehavior<Command, Event, State> behavior,
             MutableStateCopier copier,
@@ -63,7 +62,7 @@ public final class HandlerRunner<Command, Event, State> {
         this.behavior = behavior;
         this.isolation = new StateIsolation<>(behavior, copier);
         this.storedForm = isEntity ? StoredFormAdapter.of(behavior) : null;
-        this.finalStates = isEntity && behavior instanceof FinalStates ? (FinalStates<State>) behavior : null;
+        this.isDeletable = isEntity && FinalStates.isDeletable(behavior);
         this.signalHandler = isolation.declared.hasSignalHandler()
                 ? Inside.withState(Inside.signalHandler(behavior), isolation::forCallback)
                 : null;
@@ -315,12 +314,12 @@ public final class HandlerRunner<Command, Event, State> {
 
     /** Returns whether an entity in {@code state} is deleted. */
     public boolean isDeleted(@Nullable State state) {
-        return state != null && finalStates != null && finalStates.isDeleted(state);
+        return state != null && isDeletable && FinalStates.isDeleted(behavior, state);
     }
 
     /** Returns whether nothing looks at a state once the next event has been applied to it. */
     public boolean mayChangeInPlace() {
-        return isPersistentBehavior() && !isDurableState() && !hasTimers() && finalStates == null;
+        return isPersistentBehavior() && !isDurableState() && !hasTimers() && !isDeletable;
     }
 
     /** Returns a copy of the state of {@code life}, which the handlers change in place from now on. */

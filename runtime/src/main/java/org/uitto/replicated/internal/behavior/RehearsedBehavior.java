@@ -24,7 +24,7 @@ public final class RehearsedBehavior<Command, Event, State> extends ReplicatedBe
      */
     public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior, MutableStateCopier copier) {
-        boolean isEntity = behavior instanceof FinalStates || behavior instanceof PersistentBehavior;
+        boolean isEntity = FinalStates.isDeletable(behavior) || behavior instanceof PersistentBehavior;
         return behavior instanceof Decider
                 ? behavior
                 : new RehearsedBehavior<>(new HandlerRunner<>(behavior, copier, isEntity, true));

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.entity.Deletable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactories;
@@ -83,7 +84,7 @@ class HandlerRunnerTest {
         }
     }
 
-    private static final class ClosingShop extends Shop implements FinalStates<Cart> {
+    private static final class ClosingShop extends Shop implements Deletable<Cart> {
         ClosingShop() {
             super(Cart.filled());
         }

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>org.uitto.scala</module.name>
+    <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 

@@ -224,6 +224,7 @@ class PortedBehaviorTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void referencesThatDeferRepliesWorkLikeTheOriginals(@TempDir Path data) throws Exception {
         try (LoopbackCluster cluster = cluster(data);

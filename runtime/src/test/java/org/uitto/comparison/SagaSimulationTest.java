@@ -138,6 +138,7 @@ class SagaSimulationTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void anIdleEntityIsPassivatedUnlessItHasStashedCommands() {
         simulate(1, Variant.STOP_MESSAGE, run -> {

@@ -29,6 +29,7 @@ import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** Entities that write version 3 formats work in a new group at once, and in an existing one only after the upgrade. */
+@Tag("thorough")
 @Timeout(120)
 class EntityProtocolVersionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -119,7 +120,6 @@ class EntityProtocolVersionTest {
                 .version();
     }
 
-    @Tag("thorough")
     @Test
     void aNewClusterAcceptsTheirEvents() {
         restartWith(NumberedSum::new);

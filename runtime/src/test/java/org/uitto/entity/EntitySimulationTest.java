@@ -93,6 +93,7 @@ class EntitySimulationTest {
         assertTrue(report.answeredCount() > 200 * 20, report::toString);
     }
 
+    @Tag("thorough")
     @Test
     void entitiesSurviveALeaderChange() {
         purses().script(run -> {

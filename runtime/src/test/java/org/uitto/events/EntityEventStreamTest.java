@@ -27,6 +27,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.entity.EntityEvent;
@@ -111,6 +112,7 @@ class EntityEventStreamTest {
     }
 
     /** Each stream delivers a few events, and the next one resumes from the stored text of the last offset, while further splits happen. */
+    @Tag("thorough")
     @Test
     void resumesWithEachEventOnceAndInOrderAcrossRandomSplits() {
         CompactOffsets compact = new CompactOffsets(40);

@@ -160,6 +160,7 @@ class PekkoLeaseTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void rejectsInconsistentTimeouts() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(

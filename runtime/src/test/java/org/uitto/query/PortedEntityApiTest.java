@@ -27,6 +27,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,7 @@ class PortedEntityApiTest {
         return join(source.runWith(Sink.seq(), kit.system()));
     }
 
+    @Tag("thorough")
     @Test
     void queriesFindTheEventsOfAFactoryThatParsesItsId() {
         sharding.init(meters("Gas").withGroups(2));
@@ -193,6 +195,7 @@ class PortedEntityApiTest {
                 .withGroups(2));
     }
 
+    @Tag("thorough")
     @Test
     void extractedMessagesStayInOrderWithThoseOfAnEntityRef() {
         ActorRef<Addressed> region = extracting();

@@ -153,6 +153,7 @@ class ReadJournalTest {
                 .toList();
     }
 
+    @Tag("thorough")
     @Test
     void resumesExactlyAfterEveryEventOfATagAndPartitionsTheSlices() throws Exception {
         start("");

@@ -197,6 +197,7 @@ class LeaseSimulationTest {
         assertTrue(losses > 0, "some leases were lost during the faults");
     }
 
+    @Tag("thorough")
     @Test
     void withoutFaultsALeaseIsNeverLost() {
         Run run = new Run(7);

@@ -109,10 +109,10 @@ class ReplicatedTestKitTest {
         kit(Tallies.AddsInPlace::new).allowingMutableState().seeds(1, 2).check(Models.sequential());
     }
 
-    @Tag(Seeds.TAG)
+    @Tag("thorough")
     @Test
     void repliesByTellAreLinearizable() {
-        kit(Tallies.RepliesByTell::new).seeds(1, Seeds.count(2, 10)).check(Models.of(new Tallies.Model()));
+        kit(Tallies.RepliesByTell::new).seeds(1, 10).check(Models.of(new Tallies.Model()));
         kit(Tallies.RepliesByTell::new).seeds(1, 2).check(Models.sequential());
     }
 

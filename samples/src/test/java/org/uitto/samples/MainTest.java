@@ -21,6 +21,7 @@ import org.uitto.tools.commandline.ExitCode;
 
 /** The output and the exit codes of the command line. */
 class MainTest {
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(
             strings = {

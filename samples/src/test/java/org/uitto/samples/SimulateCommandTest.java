@@ -114,6 +114,7 @@ class SimulateCommandTest {
         assertEquals(Set.of("1", "2", "3"), terms.keySet());
     }
 
+    @Tag("thorough")
     @Test
     void writesAHistoryForExternalCheckers() throws IOException {
         Path file = folder.resolve("history.jsonl");

@@ -16,6 +16,7 @@ import org.uitto.samples.Certificates.Outcome;
 import org.uitto.tools.commandline.ExitCode;
 
 /** Nodes and clients reject unusable TLS keys at startup and name the setting to fix. */
+@Tag("thorough")
 @Timeout(120)
 class UnusableKeysTest {
     private static final String ENGINE = "pekko.remote.artery.ssl.config-ssl-engine.";
@@ -48,7 +49,6 @@ class UnusableKeysTest {
         return Files.writeString(folder.resolve("wrong.conf"), settings);
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     key-store            | there-is-none.p12 | there is no file

@@ -60,6 +60,7 @@ final class CorruptionTest {
         assertTrue(found > 300, "found " + found);
     }
 
+    @Tag("thorough")
     @Test
     void withoutCheckpointOnlyTheLastGroupCountsAsTorn() throws IOException {
         Script script = new Script(3);

@@ -60,6 +60,7 @@ final class CrashTest {
         checkRestart(disk, script);
     }
 
+    @Tag("thorough")
     @Test
     void dataServedAfterAFailedFsyncAndRestartIsDurable() throws IOException {
         int steps = stepsOfWholeRun();

@@ -84,6 +84,7 @@ class QuarantineRemoverTest {
         assertEquals(1, LoopbackCluster.increment(caller, GROUP, 1));
     }
 
+    @Tag("thorough")
     @Test
     void aNodeServesAClientThatItHasQuarantined() {
         ActorSystem<Void> node = startNodeA();

@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -130,6 +131,7 @@ class ClientTlsTest {
         assertTrue(response.body().contains("\"clientURLs\":[\"" + etcd.endpoint() + "\"]"), response::body);
     }
 
+    @Tag("thorough")
     @Test
     void presentsARenewedCertificateWithAPkcs1KeyWithoutARestart() throws Exception {
         assertEquals(expiryOfServerCertificate(), expiryMetric());

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that cover five values of 1 MB, on a node with protocol version 1 and the shortest history. */
+@Tag("thorough")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
@@ -77,7 +78,6 @@ class LargeRequestsTest {
         assertEquals(client.ok("kv/range", "{'key':<k>}").at("/header/revision"), response.at("/header/revision"));
     }
 
-    @Tag("thorough")
     @Test
     void eachOperationOfATransactionSeesTheEarlierOnes() {
         JsonNode results = client.ok(
@@ -94,7 +94,6 @@ class LargeRequestsTest {
         assertEquals(3, keyCount());
     }
 
-    @Tag("thorough")
     @Test
     void aBranchWithoutWritesReadsTheLatestRevision() {
         JsonNode response = client.ok(
@@ -106,7 +105,6 @@ class LargeRequestsTest {
         assertEquals(5, largeValuesIn(response));
     }
 
-    @Tag("thorough")
     @Test
     void aResponseOfGigabytesIsRefusedWithoutEffect() {
         String nested = "{'request_txn':{'success':" + Collections.nCopies(50, RANGE) + "}}";
@@ -119,7 +117,6 @@ class LargeRequestsTest {
         assertEquals(5, keyCount());
     }
 
-    @Tag("thorough")
     @Test
     void theAlarmIsListedWhileTheQuotaIsExceeded() {
         client.ok("kv/put", "{'key':<k5>,'value':'" + VALUE + "'}");
@@ -134,7 +131,6 @@ class LargeRequestsTest {
         assertFalse(client.ok("maintenance/alarm", "{}").has("alarms"));
     }
 
-    @Tag("thorough")
     @Test
     void transactionsNestUpToTheDepthThatNodesCanParse() {
         String open = "{'success':[{'request_txn':";

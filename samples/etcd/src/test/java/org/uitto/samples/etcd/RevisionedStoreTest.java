@@ -107,7 +107,7 @@ class RevisionedStoreTest {
         assertNull(store.handle(state, new RevisionedStore.Tick()).state().lease(7));
     }
 
-    @Tag(Seeds.TAG)
+    @Tag("thorough")
     @Test
     void expiresALeaseAndItsKeysUnlessKeptAlive() {
         Store[] seen = {Store.EMPTY};
@@ -146,7 +146,7 @@ class RevisionedStoreTest {
                     assertEquals(0, seen[0].leases().size());
                     assertTrue(seen[0].latest().keys().isEmpty());
                 })
-                .seeds(1, Seeds.count(1, 5))
+                .seeds(1, 5)
                 .check(Models.none());
     }
 }

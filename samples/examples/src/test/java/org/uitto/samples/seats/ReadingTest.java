@@ -35,6 +35,7 @@ import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -179,6 +180,7 @@ class ReadingTest {
         return "stock-" + Math.floorMod(article.hashCode(), PARTS);
     }
 
+    @Tag("thorough")
     @Test
     void spreadsKeysOverActors() {
         for (int part = 0; part < PARTS; part++) {

@@ -58,7 +58,7 @@ class SeatsTest {
         assertEquals(List.of(new Sold("12a", "Ann")), sold.events());
     }
 
-    @Tag(Seeds.TAG)
+    @Tag("thorough")
     @Test
     void aHoldExpiresEvenAfterAFailover() {
         ReplicatedTestKit.of("seats", () -> new Seats(MIDNIGHT, ticket -> {}))
@@ -73,7 +73,7 @@ class SeatsTest {
                     StatusReply<String> yes = run.done("bob", replyTo -> new Hold("12a", "Bob", replyTo));
                     assertTrue(yes.isSuccess());
                 })
-                .seeds(1, Seeds.count(1, 3))
+                .seeds(1, 3)
                 .check(Models.none());
     }
 

@@ -89,6 +89,7 @@ class PipelinesTest {
                         List.of("SET", "lock", 1, "PX", 10), List.of("EVAL", wait, 0), List.of("EXISTS", "lock"))));
     }
 
+    @Tag("thorough")
     @Test
     void aSubscriberGetsEveryMessageAfterItsSubscription() {
         try (RawClient subscriber = new RawClient(redis.uri())) {
@@ -104,6 +105,7 @@ class PipelinesTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void restoresAKeyAboveTheDefaultLimitOfTheRuntime() {
         client.call("SETRANGE", "large", 11_000_000, "x");

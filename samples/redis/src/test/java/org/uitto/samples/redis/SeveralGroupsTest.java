@@ -87,6 +87,7 @@ class SeveralGroupsTest {
         assertTrue(message.startsWith(prefix), message);
     }
 
+    @Tag("thorough")
     @Test
     void keyspaceCommandsCoverAllGroups() {
         assertNull(client.randomKey());
@@ -101,6 +102,7 @@ class SeveralGroupsTest {
         assertEquals(0, client.dbSize());
     }
 
+    @Tag("thorough")
     @Test
     void scansOneGroupAfterAnother() {
         KEYS.forEach(key -> client.set(key, "value"));
@@ -159,6 +161,7 @@ class SeveralGroupsTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void publishWaitsForEarlierPipelinedCommands() throws Exception {
         List<String> received = new ArrayList<>();

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,6 +92,7 @@ class ScoreCommandsTest {
         assertEquals("ERR at least 1 input key is needed for 'zunion' command", redis.lines("ZUNION 0 one"));
     }
 
+    @Tag("thorough")
     @Test
     void staysSortedUnderRandomChanges() {
         Map<String, Integer> expected = new TreeMap<>();

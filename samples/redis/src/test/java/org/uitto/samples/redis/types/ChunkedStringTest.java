@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.samples.redis.commands.CommandRunner;
 import org.uitto.samples.redis.commands.CommandTable;
@@ -38,6 +39,7 @@ class ChunkedStringTest {
         }
     }
 
+    @Tag("thorough")
     @Test
     void aWriteDoesNotCopyTheWholeString() {
         ExecutionContext context = new ExecutionContext(CommandTable.ofKeyspace(), Keyspace.EMPTY, 1, 1);

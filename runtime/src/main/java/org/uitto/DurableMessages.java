@@ -62,7 +62,7 @@ public final class DurableMessages {
         return resolve(group, Optional.of(id), false, timeout);
     }
 
-    /** Retries the parked messages of a group, up to 100,000, and returns their number. */
+    /** Retries the parked messages of a group, about 100,000 at most with the default size limits, and returns their number. */
     public CompletionStage<Integer> retryParked(String group, Duration timeout) {
         return resolve(group, Optional.empty(), false, timeout);
     }
@@ -75,7 +75,7 @@ public final class DurableMessages {
         return resolve(group, Optional.of(id), true, timeout);
     }
 
-    /** Removes the parked messages of a group, up to 100,000, and returns their number. */
+    /** Removes the parked messages of a group, about 100,000 at most with the default size limits, and returns their number. */
     public CompletionStage<Integer> discardParked(String group, Duration timeout) {
         return resolve(group, Optional.empty(), true, timeout);
     }

@@ -49,6 +49,9 @@ import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.messaging.MessageErasure;
 import org.uitto.replicated.internal.messaging.MessageTable;
+import org.uitto.replicated.internal.messaging.StashedAsks;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
@@ -271,6 +274,9 @@ class ArchitectureTest {
                             KeyedCommand.class,
                             MessageTable.class,
                             MessageErasure.class,
+                            StashedAsks.class,
+                            Rejection.class,
+                            ErrorCode.class,
                             PostCommitSideEffect.class,
                             EventPageSource.class,
                             EventReader.class,

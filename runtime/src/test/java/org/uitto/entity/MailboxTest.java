@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -68,6 +69,11 @@ class MailboxTest {
         @Override
         protected Timers<Submit> timers(Integer state) {
             Timers<Submit> none = Timers.none();
+            if (persistenceId().id().endsWith("once")) {
+                return state > 0 && state < 31
+                        ? none.at("once", Instant.EPOCH, new Submit(true, Rehearsal.asker()))
+                        : none;
+            }
             return persistenceId().entityId().equals("timed") && state < 4
                     ? none.every("tick", Duration.ofSeconds(1), new Submit(true, Rehearsal.asker()))
                     : none;
@@ -124,6 +130,26 @@ class MailboxTest {
     }
 
     @Tag("thorough")
+    @Test
+    void aOneTimeTimerOfASingleActorIsHandledOnceBehindABacklog() {
+        ReplicatedTestKit.of("jobs", () -> new Jobs("once"))
+                .config(REGISTRATIONS)
+                .script(run -> {
+                    run.nodes().stream()
+                            .filter(node -> !node.equals(run.leader()))
+                            .forEach(node -> run.slow(run.leader(), node, Duration.ofMillis(45)));
+                    Stream.generate(() -> run.<Integer>ask("alice", replyTo -> new Submit(true, replyTo)))
+                            .limit(30)
+                            .toList()
+                            .forEach(Asked::reply);
+                    run.runFor(Duration.ofSeconds(2));
+
+                    assertEquals(31, run.<Integer>done("alice", replyTo -> new Submit(false, replyTo)));
+                })
+                .seeds(1, 1)
+                .check(Models.none());
+    }
+
     @Test
     void otherEntitiesOfTheSameSenderDoNotWaitAndKeepTheirPipelining() {
         simulate("", run -> {

@@ -159,6 +159,22 @@ class IdempotencyKeysTest {
         });
     }
 
+    @Test
+    @Tag("thorough")
+    void anErasureRemovesMoreKeysThanAnEntryCanName() {
+        Wallet.kit("uitto { pieces.max-bytes = 64 KiB, replica.max-event-bytes = 64 KiB }")
+                .replay("1", run -> {
+                    String id = "w".repeat(200);
+                    for (int i = 0; i < 200; i++) {
+                        run.await(add(keysOf(run, id).apply(i + "k".repeat(250)), 1));
+                    }
+
+                    run.await(run.cluster().typeOnRunningNode(KEY).erasure().erase(KEY, id, TIMEOUT));
+
+                    assertEquals(7, run.await(add(keysOf(run, id).apply("0" + "k".repeat(250)), 7)));
+                });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"heap", "disk"})
     void keysOutliveADeletionButNotAnErasure(String store) {

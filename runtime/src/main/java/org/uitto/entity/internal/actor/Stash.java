@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.machine.TemporaryRejectionException;
 
 /** The stashed commands of one activation, in the order of Pekko Persistence. Not thread-safe. */
 public final class Stash<T> {
@@ -18,8 +19,13 @@ public final class Stash<T> {
 
     /** Throws if the stash has reached {@code capacity}, or else the configured one. */
     public void requireRoom(Optional<Integer> capacity, ActorSystem<?> system) {
-        if (items.size() >= capacity.orElseGet(() -> system.settings().config().getInt(CAPACITY))) {
-            throw new IllegalStateException("The entity's stash is full with " + items.size()
+        requireRoom(items.size(), capacity, system);
+    }
+
+    /** Likewise for a stash with {@code count} items. */
+    public static void requireRoom(long count, Optional<Integer> capacity, ActorSystem<?> system) {
+        if (count >= capacity.orElseGet(() -> system.settings().config().getInt(CAPACITY))) {
+            throw new TemporaryRejectionException("The entity's stash is full with " + count
                     + " commands. Retry later, or raise stashCapacity() or " + CAPACITY + ".");
         }
     }
@@ -28,9 +34,20 @@ public final class Stash<T> {
         items.add(item);
     }
 
+    /** Adds an item that is released before all others. */
+    public void addReleased(T item) {
+        items.addFirst(item);
+        releasedCount++;
+    }
+
     /** Releases the items that it has now. */
     public void unstashAll() {
         releasedCount = items.size();
+    }
+
+    /** Returns the next released item; null if there is none. */
+    public @Nullable T peek() {
+        return releasedCount == 0 ? null : items.element();
     }
 
     /** Removes and returns the next released item; null if there is none. */

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.actor.Stash;
 import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.storage.DurableMailbox;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
@@ -14,16 +16,12 @@ final class Activation<Command> {
     /**
      * A stashed command.
      *
-     * @param number its number in the {@link DurableMailbox}; 0 if it ends with this activation, like the message of a timer
-     * @param command a {@link StoredValue} if an earlier activation has stashed it
+     * @param number its number in the {@link DurableMailbox}; 0 if it ends with this activation, like a message to its actor
+     * @param command a {@link StoredValue} if an earlier activation has stashed it; a {@link FiredTimer} for a one-time timer
      */
     record StashedCommand(long number, Object command) {
-        Object decode(KryoCodec codec) {
-            try {
-                return command instanceof StoredValue stored ? stored.value(codec) : command;
-            } catch (KryoSerializationException e) {
-                throw new IllegalStateException("Cannot read a stashed command: " + e.getMessage(), e);
-            }
+        Object decode(KryoCodec codec) throws KryoSerializationException {
+            return command instanceof StoredValue stored ? stored.value(codec) : command;
         }
     }
 
@@ -31,9 +29,12 @@ final class Activation<Command> {
     final EntityInstance<Command> instance;
     final Stash<StashedCommand> stash = new Stash<>();
 
-    /** The command from the stash whose effect is not complete. If it is still here at the next step, it was rejected. */
+    /** Why this node cannot read the next released command; null if it can. */
     @Nullable
-    StashedCommand unstashed;
+    String readError;
+
+    /** The timer deadlines at its start, until the stash has offered the one-time timers that an earlier activation may have stashed. */
+    long[] initialTimes = EntityRecord.NO_TIMERS;
 
     /** Its last entry in the cache, once its state has been deleted or replaced. */
     @Nullable
@@ -54,6 +55,6 @@ final class Activation<Command> {
     }
 
     boolean hasStashedCommands() {
-        return unstashed != null || !stash.items().isEmpty();
+        return !stash.items().isEmpty();
     }
 }

@@ -3,15 +3,19 @@ package org.uitto.entity.internal.host;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * A command that the leader sends to one of its own entities. It is never serialized.
  *
  * @param actor that of the intended activation; null to start one
- * @param message a {@link Step}, an unstashed command with an idempotency key, or what the actor has received
+ * @param message a {@link Step}, a {@link Drop}, an unstashed command with an idempotency key, or what the actor has received
  */
 public record ActivationCommand<Command>(
         String entityId, @Nullable EntityActor<?> actor, Object message) implements EntityCommand<Command> {
+    /** Removes the next released command of the stash, which has failed. */
+    record Drop(Activation.StashedCommand stashed, Rejection reason) {}
+
     enum Step {
         /** Starts the entity if it is still remembered or has stashed commands. */
         START,

@@ -16,10 +16,15 @@ import org.uitto.entity.EntityEvent.Remembered;
 import org.uitto.entity.EntityEvent.Stashed;
 import org.uitto.entity.EntityEvent.Unstashed;
 import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.entity.internal.actor.Stash;
 import org.uitto.entity.internal.host.Activation.StashedCommand;
+import org.uitto.entity.internal.host.ActivationCommand.Drop;
 import org.uitto.entity.internal.host.ActivationCommand.Step;
 import org.uitto.entity.internal.storage.DurableMailbox;
+import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.timers.EntityTimers;
+import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
@@ -29,6 +34,9 @@ import org.uitto.replicated.internal.effect.Step.Control;
 import org.uitto.replicated.internal.idempotency.KeyedCall;
 import org.uitto.replicated.internal.machine.Decisions;
 import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.TemporaryRejectionException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * Gives the commands of entities the semantics of Pekko on the leader: decides which effects the next command waits for, and
@@ -43,7 +51,10 @@ final class ActivationHandler<Command> {
     /** Where a command comes from. */
     enum Source {
         CLIENT,
+        /** The entity's actor. */
         SELF,
+        /** A timer that the state declares. */
+        TIMER,
         STASH
     }
 
@@ -53,19 +64,22 @@ final class ActivationHandler<Command> {
     private final EntityInvoker<Command> invoker;
     private final KryoCodec codec;
     private final EntityEventHandler<Command> eventHandler;
+    private final EntityTimers<Command> timers;
 
     ActivationHandler(
             Activations<Command> activations,
             EntityHost<Command> definition,
             StateMachineContext context,
             EntityInvoker<Command> invoker,
-            EntityEventHandler<Command> eventHandler) {
+            EntityEventHandler<Command> eventHandler,
+            EntityTimers<Command> timers) {
         this.activations = activations;
         this.definition = definition;
         this.context = context;
         this.invoker = invoker;
         this.codec = KryoCodec.get(context.system());
         this.eventHandler = eventHandler;
+        this.timers = timers;
         if (definition.activation.remembers() && !context.hasFourthVersion()) {
             LOG.warn(
                     "The entities of {} are not remembered until their group is upgraded; see docs/operate/upgrade.md.",
@@ -82,6 +96,12 @@ final class ActivationHandler<Command> {
         if (known != null && source == Source.CLIENT) {
             known.lastCommandMillis = context.clock().getAsLong();
         }
+        if (known != null && known.readError != null && !own.isReadOnly() && !own.has(Control.UNSTASH_ALL)) {
+            activations.next(known, Step.UNSTASH); // An erasure may have removed that command.
+            throw new TemporaryRejectionException("Entity " + id + " of " + definition.key.name()
+                    + " has a stashed command that this node cannot read, and that no later one may overtake. Update this node. "
+                    + known.readError);
+        }
         return remembers(entities, id, own) || source == Source.STASH || needsBarrier(instance, command, source, own)
                 ? activations.of(instance, entities)
                 : null;
@@ -95,7 +115,11 @@ final class ActivationHandler<Command> {
                 && decision.unhandledReason() == null;
     }
 
-    /** Adds what {@code decision} does to the stash and to the activation, and the barrier after which that takes effect. */
+    /**
+     * Adds what {@code decision} does to the stash and to the activation, and the barrier after which that takes effect.
+     *
+     * @param command in the form in which a stash keeps it
+     */
     Decision<EntityEvent, EntityTable> complete(
             Activation<Command> activation,
             Object command,
@@ -105,17 +129,20 @@ final class ActivationHandler<Command> {
         if (remembers(decision.state(), activation.id, decision)) {
             events.add(new Remembered(activation.id, true));
         }
-        StashedCommand unstashed =
-                source == Source.STASH && decision.unhandledReason() == null ? activation.unstashed : null;
+        StashedCommand unstashed = source == Source.STASH ? Objects.requireNonNull(activation.stash.peek()) : null;
+        String unhandled = decision.unhandledReason();
         StashedCommand stashed = !decision.has(Control.STASH)
                 ? null
-                : Objects.requireNonNullElseGet(unstashed, () -> stash(activation, command, source, events));
-        if (unstashed != null && stashed == null) {
+                : unstashed != null ? unstashed : stash(decision.state(), activation, command, source, events);
+        if (unstashed != null && stashed == null && unhandled == null) {
             events.addAll(removalOf(activation, unstashed, false));
         }
         Runnable onComplete = () -> {
-            if (unstashed != null) {
-                activation.unstashed = null;
+            if (unstashed != null && unhandled != null) {
+                activations.next(activation, new Drop(unstashed, Rejection.of(unhandled)));
+                return;
+            } else if (unstashed != null) {
+                continueUnstashing(activation);
             }
             if (stashed != null) {
                 activation.stash.add(stashed);
@@ -130,6 +157,9 @@ final class ActivationHandler<Command> {
                 .withSteps(decision.steps().stream()
                         .filter(step -> !(step instanceof Control))
                         .toList());
+        if (unstashed != null && unstashed.number() != 0) {
+            completed = activations.asks.withSendableReply(command, completed);
+        }
         if (source != Source.CLIENT
                 && completed.isReadOnly()
                 && completed.steps().isEmpty()) {
@@ -162,13 +192,25 @@ final class ActivationHandler<Command> {
                         || !own.messages().isEmpty();
     }
 
-    /** Returns the item for the stash. A client's command is replicated by one of the {@code events}, because its session counts it as done. */
-    private StashedCommand stash(
-            Activation<Command> activation, Object command, Source source, List<EntityEvent> events) {
-        activation.stash.requireRoom(activation.instance.runner().stashCapacity(), context.system());
-        if (source == Source.SELF) {
-            return new StashedCommand(0, command);
+    /**
+     * Returns the item for the stash; null if that has it already. One of the {@code events} replicates what nothing would send again: the
+     * command of a client, whose session counts it as done, or of a repeating timer.
+     */
+    private @Nullable StashedCommand stash(
+            EntityTable entities,
+            Activation<Command> activation,
+            Object command,
+            Source source,
+            List<EntityEvent> events) {
+        if (command instanceof FiredTimer) {
+            StashedCommand timer = new StashedCommand(0, command);
+            return activation.stash.items().contains(timer) ? null : timer;
+        } else if (source == Source.SELF) {
+            return stashLocally(activation, command);
         } else if (!context.hasFourthVersion()) {
+            if (source == Source.TIMER) {
+                return stashLocally(activation, command);
+            }
             throw new IllegalStateException(
                     "An entity of " + definition.key.name()
                             + " cannot stash a command before its group is upgraded. Update all nodes, then run \"uitto upgrade\".");
@@ -176,13 +218,31 @@ final class ActivationHandler<Command> {
             throw new IllegalStateException(
                     "An entity cannot stash a command of a ReplicatedFlow. Send it with ask, for example in mapAsync.");
         }
+        requireRoom(activation, entities.mailboxOf(activation.id).stash().size());
         long number = ++activation.lastStashNumber;
         try {
             events.add(new Stashed(activation.id, number, StoredValue.of(codec.rest(command))));
         } catch (KryoSerializationException e) {
+            if (source == Source.TIMER) {
+                return stashLocally(activation, command);
+            }
             throw new IllegalStateException("A stashed command must be serializable: " + e.getMessage(), e);
         }
         return new StashedCommand(number, command);
+    }
+
+    /** These items have a capacity of their own, because waiting messages can keep the replicated stash full. */
+    private StashedCommand stashLocally(Activation<Command> activation, Object command) {
+        requireRoom(
+                activation,
+                activation.stash.items().stream()
+                        .filter(item -> item.number() == 0 && !(item.command() instanceof FiredTimer))
+                        .count());
+        return new StashedCommand(0, command);
+    }
+
+    private void requireRoom(Activation<Command> activation, long count) {
+        Stash.requireRoom(count, activation.instance.runner().stashCapacity(), context.system());
     }
 
     private static List<EntityEvent> removalOf(Activation<?> activation, StashedCommand stashed, boolean isDropped) {
@@ -211,7 +271,7 @@ final class ActivationHandler<Command> {
         } else if (activation == null
                 || !activation.instance.actor().equals(actor)
                 || !activations.owns(entities, id)) {
-            if (!(message instanceof Step || message instanceof KeyedCall)) {
+            if (!(message instanceof Step || message instanceof Drop || message instanceof KeyedCall)) {
                 actor.drop(message);
             }
             return Decision.none(entities);
@@ -221,12 +281,16 @@ final class ActivationHandler<Command> {
             return persist(entities, List.of(), after -> activations.restart(activation, after));
         } else if (message == Step.UNSTASH) {
             return unstash(entities, activation);
+        } else if (message instanceof Drop drop) {
+            return drop(entities, activation, drop);
         } else if (message instanceof KeyedCall) {
             return receive(entities, activation, message, Source.STASH);
         } else if (message instanceof ClusterSharding.Passivate<?> request
                 && !request.entity().equals(actor.self())) {
             request.entity().unsafeUpcast().tell(request);
             return Decision.none(entities);
+        } else if (message == Step.PASSIVATE && activation.hasStashedCommands()) {
+            return Decision.none(entities); // It was idle until a moment ago.
         } else if (message == Step.PASSIVATE || message instanceof ClusterSharding.Passivate) {
             return passivate(entities, activation);
         }
@@ -247,33 +311,80 @@ final class ActivationHandler<Command> {
                 activation.id,
                 definition.key.name(),
                 terminated);
-        return stop(entities, activation);
+        return stopNext(entities, activation);
     }
 
+    private Decision<EntityEvent, EntityTable> stopNext(EntityTable entities, Activation<Command> activation) {
+        activations.next(activation, Step.STOP);
+        return Decision.none(entities);
+    }
+
+    /** Handles the next released command. It stays in the stash until its decision is complete, or until its {@link Drop}. */
     private Decision<EntityEvent, EntityTable> unstash(EntityTable entities, Activation<Command> activation) {
-        StashedCommand rejected = activation.unstashed;
-        StashedCommand next = rejected == null ? activation.stash.poll() : null;
-        activation.unstashed = next;
-        if (rejected != null) {
-            activations.next(activation, Step.UNSTASH);
-            return persist(
-                    entities,
-                    removalOf(activation, rejected, true),
-                    after -> activations.drop(activation, rejected, "it was rejected or unhandled"));
-        } else if (next == null) {
+        activation.readError = null;
+        if (activation.stash.peek() == null) {
+            releaseEarlierTimers(entities, activation);
+        }
+        StashedCommand next = activation.stash.peek();
+        if (next == null) {
+            return Decision.none(entities);
+        } else if (hasLeft(entities, activation, next)) {
+            return skip(entities, activation);
+        } else if (next.command() instanceof FiredTimer timer) {
+            return timers.onUnstashed(entities, activation.id, timer).orElseGet(() -> skip(entities, activation));
+        }
+        Object command;
+        try {
+            command = next.decode(codec);
+        } catch (KryoSerializationException e) {
+            activation.readError = String.valueOf(e.getMessage());
+            activations.logUnhandled(
+                    activation.id,
+                    "its stash yet",
+                    Rejection.of("It waits for a leader that can read its next command. " + e.getMessage()));
             return Decision.none(entities);
         }
-        activations.next(activation, Step.UNSTASH);
-        if (next.number() != 0 && !entities.mailboxOf(activation.id).stash().contains(next.number())) {
-            activation.unstashed = null; // A durable message that was erased, or has returned to the inbox.
-            return Decision.none(entities);
-        }
-        Object command = next.decode(codec);
         if (command instanceof KeyedCommand) { // The row of its key must be loaded and checked first.
             activations.next(activation, command);
             return Decision.none(entities);
         }
         return receive(entities, activation, command, Source.STASH);
+    }
+
+    /** A one-time timer that an earlier activation has stashed would otherwise wait for its next retry, for up to an hour. */
+    private void releaseEarlierTimers(EntityTable entities, Activation<Command> activation) {
+        long[] initial = activation.initialTimes;
+        activation.initialTimes = EntityRecord.NO_TIMERS;
+        List<FiredTimer> fired = initial.length == 0 ? List.of() : timers.firedBefore(entities, activation.id, initial);
+        for (int i = fired.size() - 1; i >= 0; i--) {
+            activation.stash.addReleased(new StashedCommand(0, fired.get(i)));
+        }
+    }
+
+    /** Returns whether {@code stashed} is a durable message that was erased, or has returned to the inbox. */
+    private static boolean hasLeft(EntityTable entities, Activation<?> activation, StashedCommand stashed) {
+        return stashed.number() != 0
+                && !entities.mailboxOf(activation.id).stash().contains(stashed.number());
+    }
+
+    private Decision<EntityEvent, EntityTable> skip(EntityTable entities, Activation<Command> activation) {
+        continueUnstashing(activation);
+        return Decision.none(entities);
+    }
+
+    private void continueUnstashing(Activation<Command> activation) {
+        activation.stash.poll();
+        activations.next(activation, Step.UNSTASH);
+    }
+
+    private Decision<EntityEvent, EntityTable> drop(EntityTable entities, Activation<Command> activation, Drop drop) {
+        if (hasLeft(entities, activation, drop.stashed())) {
+            return skip(entities, activation);
+        }
+        return persist(entities, removalOf(activation, drop.stashed(), true), after -> {
+            activations.drop(activation.id, drop.stashed(), drop.reason());
+            continueUnstashing(activation);
+        });
     }
 
     private Decision<EntityEvent, EntityTable> passivate(EntityTable entities, Activation<Command> activation) {
@@ -283,45 +394,54 @@ final class ActivationHandler<Command> {
         activation.isPassivating = true;
         Optional<Command> stopMessage = definition.activation.stopMessage();
         if (stopMessage.isEmpty()) {
-            return stop(entities, activation);
+            return stopNext(entities, activation);
         }
         activation.stopTimer = activations.after(STOP_TIMEOUT, () -> activations.next(activation, Step.STOP));
         return receive(entities, activation, stopMessage.get(), Source.SELF);
     }
 
-    /** Reports a message of an entity's actor that is lost. If it might succeed later, the entity restarts, as after a failed write in Pekko. */
-    void onRejected(ActivationCommand<Command> command, String reason, boolean isTemporary) {
+    /**
+     * Drops a stashed command that was rejected, or reports a message of the entity's actor that is lost. At the memory limit the entity
+     * then restarts, as after a failed write in Pekko.
+     */
+    void onRejected(ActivationCommand<Command> command, Rejection reason) {
         Activation<Command> activation = activations.find(command.entityId());
-        if (activation == null) {
+        if (activation == null || reason.code() == ErrorCode.SLICES_MOVED) {
             return;
         }
-        if (!(command.message() instanceof Step || command.message() instanceof KeyedCommand)) {
-            activation.instance.actor().drop(command.message());
+        Object message = command.message();
+        StashedCommand unstashed = activation.stash.peek();
+        if (unstashed != null && (message == Step.UNSTASH || message instanceof KeyedCommand)) {
+            activations.next(activation, new Drop(unstashed, reason));
+        } else if (message instanceof Step || message instanceof Drop) {
+            activations.logUnhandled(activation.id, "a step of its own", reason);
+        } else {
+            activation.instance.actor().drop(message);
+            activations.logUnhandled(activation.id, "a " + message.getClass().getName(), reason);
         }
-        activations.logUnhandled(activation, describe(command.message()), "it was rejected: " + reason);
-        if (isTemporary && activation.stopTimer.isCancelled()) {
+        if (reason.code() == ErrorCode.MEMORY_LIMIT && activation.stopTimer.isCancelled()) {
             activation.stopTimer = activations.after(
                     definition.activation.restartBackoff(), () -> activations.next(activation, Step.RESTART));
         }
     }
 
-    private static String describe(Object message) {
-        if (message instanceof Step step) {
-            return step == Step.UNSTASH ? "a stashed command" : "its own step " + step;
-        }
-        return "a " + KeyedCommand.unwrap(message).getClass().getName();
-    }
-
+    /** Drops the stash first, with one log entry for each command, so that no entry can be too large. */
     private Decision<EntityEvent, EntityTable> stop(EntityTable entities, Activation<Command> activation) {
         DurableMailbox mailbox = entities.mailboxOf(activation.id);
-        List<EntityEvent> events = new ArrayList<>();
-        mailbox.commands().keySet().forEach(number -> events.add(new Unstashed(activation.id, number, true)));
-        if (activation.isPassivating && mailbox.isRemembered()) {
-            events.add(new Remembered(activation.id, false));
+        if (!mailbox.stash().isEmpty()) {
+            StashedCommand first = new StashedCommand(
+                    mailbox.stash().firstKey(), mailbox.stash().head()._2());
+            activations.next(activation, Step.STOP);
+            return Decision.<EntityEvent, EntityTable>none(entities)
+                    .andEvents(removalOf(activation, first, true), eventHandler::speculate)
+                    .withFirstStep(new org.uitto.replicated.internal.effect.Step.Callback(
+                            () -> activations.drop(activation.id, first, Activations.STOPPED), false));
         }
         return persist(
                 entities,
-                events,
+                activation.isPassivating && mailbox.isRemembered()
+                        ? List.of(new Remembered(activation.id, false))
+                        : List.of(),
                 after -> activations.stopAndResume(activation, after, definition.activation.restartBackoff()));
     }
 }

@@ -14,22 +14,32 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityEvent;
 import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.host.ActivationCommand.Step;
 import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
+import org.uitto.entity.internal.rebuild.RebuiltState;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.messaging.StashedAsks;
+import org.uitto.replicated.internal.protocol.Rejection;
 
 /** Starts and stops the entities of one group during one term of leadership. Not thread-safe. */
 final class Activations<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(Activations.class);
+
+    static final Rejection STOPPED = Rejection.of("The entity has stopped while the command was stashed");
+    static final Rejection DELETED = Rejection.of("The entity was deleted while the command was stashed");
 
     /** Remembered entities are started in steps, between which the commands of clients are handled. */
     private static final int STARTS_PER_STEP = 100;
@@ -37,6 +47,7 @@ final class Activations<Command> {
     private static final Duration START_INTERVAL = Duration.ofMillis(10);
     private static final Duration MIN_IDLE_CHECK_INTERVAL = Duration.ofMillis(50);
 
+    final StashedAsks asks;
     private final long term;
     private final EntityHost<Command> definition;
     private final StateMachineContext context;
@@ -64,7 +75,7 @@ final class Activations<Command> {
         this.cache = cache;
         this.home = new EntityActor.Home(
                 mailboxes.actors(), (actor, message) -> mailboxes.execute(() -> deliver(actor, message)));
-        cache.onPinnedEvicted(this::onEvicted);
+        this.asks = new StashedAsks(context);
     }
 
     long term() {
@@ -97,10 +108,10 @@ final class Activations<Command> {
         mailboxes.addFirst(new ActivationCommand<>(id, null, Step.START));
     }
 
-    /** Stops an entity. One whose state was replaced while it was running starts again, even if it is not remembered. */
+    /** Stops an entity and starts it again, even if it is not remembered, unless it was deleted or is being passivated. */
     void restart(Activation<Command> activation, EntityTable entities) {
         stopAndResume(activation, entities, Duration.ZERO);
-        if (activation.evicted != null && !activation.isPassivating) {
+        if (!activation.isPassivating) {
             mailboxes.addFirst(new ActivationCommand<>(activation.id, null, Step.RESUME));
         }
     }
@@ -169,13 +180,17 @@ final class Activations<Command> {
                 .commands()
                 .forEach((number, command) -> activation.stash.add(new Activation.StashedCommand(number, command)));
         activation.lastStashNumber = entities.mailboxOf(activation.id).nextNumber() - 1;
-        unstashAll(activation);
+        activation.initialTimes =
+                EntityEventHandler.timesOf(entities.find(definition.key.sliceOf(activation.id), activation.id));
+        if (activation.hasStashedCommands()) {
+            unstashAll(activation);
+        }
         scheduleIdleCheck();
         return activation;
     }
 
     void unstashAll(Activation<Command> activation) {
-        if (activation.hasStashedCommands()) {
+        if (activation.hasStashedCommands() || activation.initialTimes.length > 0) {
             activation.stash.unstashAll();
             next(activation, Step.UNSTASH);
         }
@@ -221,11 +236,28 @@ final class Activations<Command> {
         scheduleIdleCheck();
     }
 
-    private void onEvicted(ActiveEntity<Command> entity) {
-        Activation<Command> activation =
-                Objects.requireNonNull(find(entity.instance().actor().entityId()));
-        activation.evicted = entity;
-        next(activation, Step.RESTART);
+    /** Restarts the entity whose state the events of one command have deleted or replaced. */
+    void onProposed(EntityTable after, List<?> events) {
+        Activation<Command> activation = events.get(0) instanceof EntityEvent first ? find(first.entityId()) : null;
+        if (activation != null && activation.evicted == null && replacesState(after, activation.id, events)) {
+            activation.evicted = cache.evictPinned(activation.id);
+            next(activation, Step.RESTART);
+        }
+    }
+
+    private boolean replacesState(EntityTable after, String id, List<?> events) {
+        boolean hasOwnEvent = false;
+        for (Object event : events) {
+            if (event instanceof EntityEvent.Deleted) {
+                return true;
+            } else if (event instanceof EntityEvent.Happened happened) {
+                if (RebuiltState.isIn(happened) || (hasOwnEvent && happened.sequenceNr() == 1)) {
+                    return true;
+                }
+                hasOwnEvent = true;
+            }
+        }
+        return hasOwnEvent && after.find(definition.key.sliceOf(id), id) == null;
     }
 
     /** Stops the entities that a split has moved, after the effects that were committed with it. */
@@ -260,18 +292,18 @@ final class Activations<Command> {
     }
 
     private void stop(Activation<Command> activation, EntityTable entities) {
-        if (!byId.remove(activation.id, activation)) {
+        if (!activation.equals(byId.get(activation.id))) {
             return;
         }
+        for (Activation.StashedCommand stashed : activation.stash.items()) {
+            if (stashed.number() == 0) {
+                drop(activation.id, stashed, STOPPED);
+            }
+        }
+        byId.remove(activation.id);
         ActiveEntity<Command> last =
                 activation.evicted == null ? Objects.requireNonNull(cache.unpin(activation.id)) : activation.evicted;
         boolean isOwned = owns(entities, activation.id);
-        for (Activation.StashedCommand stashed : activation.stash.items()) {
-            if (stashed.number() == 0
-                    || (isOwned && !entities.mailboxOf(activation.id).stash().contains(stashed.number()))) {
-                drop(activation, stashed, "the entity has stopped");
-            }
-        }
         try {
             // The cache may have a state that was never committed.
             if (activation.instance.handlesStop()) {
@@ -294,28 +326,41 @@ final class Activations<Command> {
         activation.instance.actor().stop();
     }
 
+    /** Returns the action that reports the stashed commands of an entity, once its deletion is committed. */
+    Runnable dropOfStash(EntityTable before, String id) {
+        Map<Long, StoredValue> commands = before.mailboxOf(id).commands();
+        return () -> commands.forEach(
+                (number, command) -> drop(id, new Activation.StashedCommand(number, command), DELETED));
+    }
+
     /** Reports a stashed command that will never be handled. */
-    void drop(Activation<Command> activation, Activation.StashedCommand stashed, String reason) {
+    void drop(String id, Activation.StashedCommand stashed, Rejection reason) {
         Object command = stashed.command();
+        if (command instanceof FiredTimer) {
+            return; // It fires again.
+        }
         try {
             command = KeyedCommand.unwrap(stashed.decode(KryoCodec.get(context.system())));
-        } catch (IllegalStateException e) {
-            LOG.error("Entity {} of {} drops a stashed command", activation.id, definition.key.name(), e);
+        } catch (KryoSerializationException e) {
+            LOG.error(
+                    "Entity {} of {} drops a stashed command that this node cannot read", id, definition.key.name(), e);
         }
-        logUnhandled(activation, "a stashed " + command.getClass().getName(), reason);
-        activation.instance.actor().drop(command);
+        // A message to the entity's actor may have the ask of a command that has taken effect.
+        if (stashed.number() != 0) {
+            asks.fail(command, reason);
+        }
+        logUnhandled(id, "a stashed " + command.getClass().getName(), reason);
+        context.system().deadLetters().tell(command);
     }
 
     /** Logs once per activation. */
-    void logUnhandled(Activation<Command> activation, String subject, String reason) {
-        if (!activation.hasLoggedDrop) {
+    void logUnhandled(String id, String subject, Rejection reason) {
+        Activation<Command> activation = find(id);
+        if (activation == null || !activation.hasLoggedDrop) {
+            LOG.warn("Entity {} of {} has not handled {}: {}", id, definition.key.name(), subject, reason.message());
+        }
+        if (activation != null) {
             activation.hasLoggedDrop = true;
-            LOG.warn(
-                    "Entity {} of {} has not handled {}, because {}. A command becomes a dead letter; a message of thenSend is retried.",
-                    activation.id,
-                    definition.key.name(),
-                    subject,
-                    reason);
         }
     }
 }

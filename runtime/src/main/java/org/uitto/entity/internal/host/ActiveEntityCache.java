@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +68,7 @@ final class ActiveEntityCache<Command> {
     private final boolean[] needsPassivation;
 
     private final Map<String, ActiveEntity<Command>> pinned = new HashMap<>();
-    private Consumer<ActiveEntity<Command>> onPinnedEvicted = entity -> {};
+
     private BooleanSupplier isMemoryFull = () -> false;
     private boolean hasLoggedPassivationFailure;
     private boolean hasLoggedLostChange;
@@ -182,7 +181,7 @@ final class ActiveEntityCache<Command> {
         return !pinned.isEmpty() && pinned.containsKey(id);
     }
 
-    /** Keeps an entity that has just been activated until {@link #unpin} or {@link #evict}. */
+    /** Keeps an entity that has just been activated until {@link #unpin} or {@link #evictPinned}. */
     void pin(String id) {
         pinned.put(id, Objects.requireNonNull(find(id)));
         entries[bucketOf(id)] = null;
@@ -198,8 +197,9 @@ final class ActiveEntityCache<Command> {
         return entity;
     }
 
-    void onPinnedEvicted(Consumer<ActiveEntity<Command>> listener) {
-        onPinnedEvicted = listener;
+    /** Removes and returns a pinned entity whose state has been deleted or replaced. */
+    ActiveEntity<Command> evictPinned(String id) {
+        return Objects.requireNonNull(pinned.remove(id));
     }
 
     /** Returns {@code instance} with the state of {@code record}, and leaves the cache unchanged. */
@@ -221,11 +221,9 @@ final class ActiveEntityCache<Command> {
         }
     }
 
-    /** Evicts a deleted entity, so that a new entity with the same id gets a new behavior instance. */
+    /** Evicts a deleted entity, so that a new entity with the same id gets a new behavior instance. A pinned one stays, because the command may still be rejected. */
     void evict(String id) {
-        if (isPinned(id)) {
-            onPinnedEvicted.accept(pinned.remove(id));
-        } else if (find(id) != null) {
+        if (!isPinned(id) && find(id) != null) {
             entries[bucketOf(id)] = null;
         }
     }

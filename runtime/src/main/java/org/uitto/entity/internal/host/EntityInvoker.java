@@ -3,6 +3,7 @@ package org.uitto.entity.internal.host;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -115,9 +116,13 @@ final class EntityInvoker<Command> {
         }
 
         @Override
-        public Decision<EntityEvent, EntityTable> fire(Command command, long[] newTimes) {
+        public Decision<EntityEvent, EntityTable> fire(
+                NestedBehaviorTimers.Due<Command> timer, long[] newTimes, boolean isFromStash) {
             times = newTimes;
-            return handle(command, ActivationHandler.Source.SELF);
+            return handle(
+                    timer.command(),
+                    Objects.requireNonNullElse(timer.oneTime(), timer.command()),
+                    isFromStash ? ActivationHandler.Source.STASH : ActivationHandler.Source.TIMER);
         }
 
         /** Returns {@code decision} with the delivery of the initial signals, unless they are delivered now or were before. */
@@ -132,19 +137,26 @@ final class EntityInvoker<Command> {
 
         /** @param received a command, or a {@link KeyedCall} */
         Decision<EntityEvent, EntityTable> handle(Object received, ActivationHandler.Source source) {
+            return handle(received, received instanceof KeyedCall call ? call.command() : received, source);
+        }
+
+        /** @param stashable what a stash would keep in place of {@code received} */
+        private Decision<EntityEvent, EntityTable> handle(
+                Object received, Object stashable, ActivationHandler.Source source) {
             KeyedCall call = received instanceof KeyedCall keyed ? keyed : null;
             Object message = call == null ? received : call.message();
             Decision<AppliedEvent<Object>, Object> own = call != null && call.repeat() != null
                     ? Decision.of(entity.state(), call.repeat())
                     : withInitialSignals(() -> runHandler(message));
-            // Before the events are recorded, because a deletion removes the entity from the cache.
+            // Before the events are recorded, because a deletion removes an entity without an activation from the
+            // cache.
             Activation<Command> activation =
                     leader == null ? null : leader.activationFor(entities, instance, message, source, own);
             Decision<EntityEvent, EntityTable> decision =
                     record(own, !own.events().isEmpty() || times != timesBefore);
             return leader == null || activation == null
                     ? decision
-                    : leader.complete(activation, call == null ? message : call.command(), source, decision);
+                    : leader.complete(activation, stashable, source, decision);
         }
 
         @SuppressWarnings("unchecked") // Its references accept only commands.

@@ -9,6 +9,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.replicated.internal.machine.RowHost;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.store.internal.rows.Rows;
 
 /**
@@ -77,7 +78,7 @@ record EntityRowHost(EntityTypeKey<?> key, int configuredGroups) implements RowH
 
     @Override
     public boolean isInternal(Object command) {
-        return command instanceof ActivationCommand || command instanceof EntityCommand.Ring;
+        return command instanceof ActivationCommand;
     }
 
     @Override
@@ -86,14 +87,36 @@ record EntityRowHost(EntityTypeKey<?> key, int configuredGroups) implements RowH
     }
 
     @Override
-    public void report(Object event, RowHost.Listener listener) {
-        if (event instanceof EntityEvent.Stashed stashed) {
-            listener.onStashed(stashed.entityId(), stashed.number());
-        } else if (event instanceof EntityEvent.Unstashed removed) {
-            listener.onUnstashed(removed.entityId(), removed.number(), removed.isDropped());
-        } else if (event instanceof EntityEvent.Deleted deleted) {
-            listener.onDeleted(deleted.entityId());
+    public @Nullable StashChange stashChangeOf(Object value) {
+        if (value instanceof EntityEvent.Stashed stashed) {
+            return new StashChange.Added(stashed.entityId(), stashed.number());
+        } else if (value instanceof EntityEvent.Unstashed removed) {
+            return new StashChange.Removed(removed.entityId(), removed.number());
+        } else if (value instanceof EntityCommand.Delete<?> delete) {
+            return dropOfAll(delete.entityId(), Activations.DELETED);
+        } else if (value instanceof EntityCommand.ForgetImport<?> forget) {
+            return dropOfAll(forget.entityId(), Activations.DELETED);
+        } else if (!(value instanceof ActivationCommand<?> own)) {
+            return null;
+        } else if (own.message() instanceof ActivationCommand.Drop drop) {
+            return new StashChange.Drop(
+                    own.entityId(), drop.stashed().number(), drop.reason().message());
+        } else {
+            return own.message() == ActivationCommand.Step.STOP ? dropOfAll(own.entityId(), Activations.STOPPED) : null;
         }
+    }
+
+    private static StashChange dropOfAll(String entityId, Rejection reason) {
+        return new StashChange.Drop(entityId, StashChange.Drop.ALL, reason.message());
+    }
+
+    @Override
+    public byte[] stashedCommand(Object state, String entityId, long stashNumber) {
+        return ((EntityTable) state)
+                .mailboxOf(entityId)
+                .stash()
+                .apply(stashNumber)
+                .toBytes();
     }
 
     @Override

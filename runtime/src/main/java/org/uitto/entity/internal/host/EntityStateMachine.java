@@ -142,7 +142,13 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         // The next command may start an activation, which must not act on an uncommitted deletion or import.
         boolean replacesState = activatedBy(command) == null && addressing().addresseeOf(command) != null;
 
-        return replacesState && !decision.hasBarrier() ? decision.withBarrier(() -> {}) : decision;
+        if (!replacesState || decision.hasBarrier()) {
+            return decision;
+        }
+        return decision.withBarrier(
+                leader != null && own.events().get(0) instanceof Deleted deleted
+                        ? leader.activations.dropOfStash(entities, deleted.entityId())
+                        : () -> {});
     }
 
     @Override
@@ -299,7 +305,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.
     public void onNotice(EntityTable entities, ReplicaNotice notice) {
         if (notice instanceof ReplicaNotice.Proposed proposed) {
-            onProposed(proposed.events());
+            onProposed(entities, proposed.events());
         } else if (notice instanceof ReplicaNotice.Signaled signaled) {
             onSignal(entities, signaled.signal());
         } else if (notice instanceof ReplicaNotice.Elected elected) {
@@ -309,11 +315,14 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         } else if (notice instanceof ReplicaNotice.Rejected rejected
                 && leader != null
                 && rejected.command() instanceof ActivationCommand<?> own) {
-            leader.onRejected((ActivationCommand<Command>) own, rejected.reason(), rejected.isTemporary());
+            leader.onRejected((ActivationCommand<Command>) own, rejected.reason());
         }
     }
 
-    private void onProposed(List<?> proposed) {
+    private void onProposed(EntityTable after, List<?> proposed) {
+        if (leader != null) {
+            leader.activations.onProposed(after, proposed);
+        }
         for (Object each : proposed) {
             if (each instanceof EntityEvent event) {
                 store.onProposed(event.entityId());
@@ -332,7 +341,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         if (signal instanceof ReplicaSignal.LeadershipGained gained) {
             var activations =
                     new Activations<>(gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
-            onLeadership(new ActivationHandler<>(activations, definition, context, invoker, events));
+            onLeadership(new ActivationHandler<>(activations, definition, context, invoker, events, timers));
             activations.resume(entities);
         } else if (signal instanceof ReplicaSignal.LeadershipLost) {
             onStopped(entities);

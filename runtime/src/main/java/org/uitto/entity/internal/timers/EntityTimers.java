@@ -118,7 +118,7 @@ public final class EntityTimers<Command> {
             }
             times = postponed(record, timer, due.get().nextAtMillis());
             inFlight.put(timer, due.get().nextAtMillis() - now);
-            return entity.fire(due.get().command(), times);
+            return entity.fire(due.get(), times, false);
         } catch (Throwable e) {
             LOG.warn(
                     "A timer of an entity of {} failed and will be retried: {}",
@@ -127,6 +127,36 @@ public final class EntityTimers<Command> {
                     ApplicationExceptionPolicy.contain(e));
             return set(entities, id, times);
         }
+    }
+
+    /** Handles the command of a timer that leaves a stash. Returns empty if the state has removed or replaced the timer meanwhile. */
+    public Optional<Decision<EntityEvent, EntityTable>> onUnstashed(
+            EntityTable entities, String id, FiredTimer stashed) {
+        EntityRecord record = entities.find(key.sliceOf(id), id);
+        long[] times = record == null ? EntityRecord.NO_TIMERS : record.times().clone();
+        TimerOwner<Command> entity = activate.apply(entities, id);
+        NestedBehaviorTimers<Command, Object> timers = entity.timers();
+        for (int index = 0; timers != null && index < times.length; index += 2) {
+            Due<Command> due = times[index] != stashed.keyHash()
+                    ? null
+                    : timers.due(entity.state(), times, index, clock.getAsLong(), leaderSinceMillis)
+                            .orElse(null);
+            if (due != null && due.oneTime() != null) {
+                times[index + 1] = due.nextAtMillis();
+                return Optional.of(entity.fire(due, times, true));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the one-time timers of an entity that had fired when it had the deadlines {@code earlier}, and have not fired since. */
+    public List<FiredTimer> firedBefore(EntityTable entities, String id, long[] earlier) {
+        EntityRecord record = entities.find(key.sliceOf(id), id);
+        TimerOwner<Command> entity = activate.apply(entities, id);
+        NestedBehaviorTimers<Command, Object> timers = entity.timers();
+        return record == null || timers == null
+                ? List.of()
+                : timers.firedBefore(entity.state(), record.times(), earlier, clock.getAsLong());
     }
 
     /** Brings forward the deadlines that were set by a clock that was ahead. */

@@ -2,11 +2,14 @@ package org.uitto.entity.internal.timers;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.Timers;
@@ -30,8 +33,13 @@ public final class NestedBehaviorTimers<Command, State> {
     /** An odd multiplier without a bit pattern, so that different keys get different hashes. */
     private static final long FACTOR = 0x9E3779B97F4A7C15L;
 
-    /** The command of a due timer, and its next deadline unless the state removes the timer. */
-    public record Due<Command>(Command command, long nextAtMillis) {}
+    /**
+     * The command of a due timer, and its next deadline unless the state removes the timer.
+     *
+     * @param oneTime null for a repeating timer
+     */
+    public record Due<Command>(
+            Command command, long nextAtMillis, @Nullable FiredTimer oneTime) {}
 
     private final Function<State, Timers<Command>> behavior;
 
@@ -61,10 +69,7 @@ public final class NestedBehaviorTimers<Command, State> {
             return EntityRecord.NO_TIMERS;
         }
         Map<Object, Timer<Command>> earlier = times.length == 0 ? Map.of() : timersOf(before);
-        Map<Long, Long> running = new HashMap<>();
-        for (int i = 0; i < times.length; i += 2) {
-            running.put(times[i], times[i + 1]);
-        }
+        Map<Long, Long> running = byKeyHash(times);
         long[] next = new long[2 * requested.size()];
         int index = 0;
         for (Map.Entry<Object, Timer<Command>> each : requested.entrySet()) {
@@ -104,15 +109,43 @@ public final class NestedBehaviorTimers<Command, State> {
                 Timer<Command> timer = each.getValue();
                 long first = first(timer, nowMillis);
                 if (timer.at().isEmpty()) {
-                    return Optional.of(new Due<>(timer.command(), first));
+                    return Optional.of(new Due<>(timer.command(), first, null));
                 }
                 return first > nowMillis
                         ? Optional.empty()
-                        : Optional.of(
-                                new Due<>(timer.command(), retryAt(Math.max(first, leadsSinceMillis), nowMillis)));
+                        : Optional.of(new Due<>(
+                                timer.command(),
+                                retryAt(Math.max(first, leadsSinceMillis), nowMillis),
+                                new FiredTimer(times[index])));
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the one-time timers that have fired, and that have the same retry time in {@code times} as in {@code earlier}. */
+    public List<FiredTimer> firedBefore(State state, long[] times, long[] earlier, long nowMillis) {
+        Map<Long, Long> current = byKeyHash(times);
+        Map<Long, Long> before = byKeyHash(earlier);
+        List<FiredTimer> fired = new ArrayList<>();
+        timersOf(state).forEach((key, timer) -> {
+            long hash = keyHash(key);
+            Long time = current.get(hash);
+            if (timer.at().isPresent()
+                    && time != null
+                    && time.equals(before.get(hash))
+                    && time > first(timer, nowMillis)) {
+                fired.add(new FiredTimer(hash));
+            }
+        });
+        return fired;
+    }
+
+    private static Map<Long, Long> byKeyHash(long[] times) {
+        Map<Long, Long> byHash = new HashMap<>();
+        for (int i = 0; i < times.length; i += 2) {
+            byHash.put(times[i], times[i + 1]);
+        }
+        return byHash;
     }
 
     /** Returns the retry time of an expired timer: the delay doubles, starting at one second. */

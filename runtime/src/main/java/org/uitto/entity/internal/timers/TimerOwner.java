@@ -3,6 +3,7 @@ package org.uitto.entity.internal.timers;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.timers.NestedBehaviorTimers.Due;
 import org.uitto.replicated.internal.effect.Decision;
 
 /** An entity that has been activated for one of its timers. */
@@ -14,5 +15,5 @@ public interface TimerOwner<Command> {
     NestedBehaviorTimers<Command, Object> timers();
 
     /** Handles the command of a timer. The entity keeps the deadlines {@code times}, unless the command changes its timers. */
-    Decision<EntityEvent, EntityTable> fire(Command command, long[] times);
+    Decision<EntityEvent, EntityTable> fire(Due<Command> timer, long[] times, boolean isFromStash);
 }

@@ -16,6 +16,7 @@ import org.uitto.replicated.internal.idempotency.KeyRows.Schedule;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RowsChanged.Change;
 import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.messaging.MessageSettings;
 import org.uitto.store.internal.rows.Row;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.Rows;
@@ -26,7 +27,11 @@ import org.uitto.store.internal.rows.Rows;
  */
 final class KeyRemover {
     private static final Logger LOG = LoggerFactory.getLogger(KeyRemover.class);
-    private static final int PAGE_SIZE = 200;
+    private static final int MAX_PAGE_SIZE = 200;
+
+    /** An upper bound for the removal of a row, with the longest entity id and key. */
+    private static final int MAX_REMOVAL_BYTES = 4_096;
+
     private static final long MAX_CHECK_INTERVAL_MILLIS = 60_000;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final byte[] ALL = {};
@@ -35,6 +40,9 @@ final class KeyRemover {
     private final Mailboxes<Object> mailboxes;
 
     private final long sweepIntervalMillis;
+
+    /** The removals of one page fit into a log entry. */
+    private final int pageSize;
 
     /** The entities that wait for their erasure, and have no keys any more. */
     private final Set<String> cleared = new HashSet<>();
@@ -47,6 +55,9 @@ final class KeyRemover {
         this.mailboxes = mailboxes;
 
         this.sweepIntervalMillis = sweepIntervalMillis;
+        long halfEntryBytes =
+                MessageSettings.of(context.system().settings().config()).maxMessageBytes();
+        this.pageSize = (int) Math.min(MAX_PAGE_SIZE, 1 + halfEntryBytes / MAX_REMOVAL_BYTES);
     }
 
     /** Schedules the next sweep, if there are keys. */
@@ -90,8 +101,8 @@ final class KeyRemover {
                         .filter(key -> hasExpired(rows.get(key), nowMillis))
                         .map(KeyRows::removal)
                         .toList());
-                if (page.size() == PAGE_SIZE) {
-                    sweepPage(rows, page.get(PAGE_SIZE - 1).key().next(), nowMillis);
+                if (page.size() == pageSize) {
+                    sweepPage(rows, page.get(pageSize - 1).key().next(), nowMillis);
                 } else {
                     changes.add(
                             schedule.emptyAtMillis() <= nowMillis
@@ -152,7 +163,7 @@ final class KeyRemover {
     }
 
     private void scan(Rows rows, RowKey from, byte[] prefix, Runnable retry, Consumer<List<Row>> onPage) {
-        rows.scan(from.kind(), from.slice(), from.slice() + 1, from.bytes(), KeyRows.endOf(prefix), PAGE_SIZE)
+        rows.scan(from.kind(), from.slice(), from.slice() + 1, from.bytes(), KeyRows.endOf(prefix), pageSize)
                 .whenComplete((page, failure) -> {
                     if (failure == null) {
                         mailboxes.execute(() -> onPage.accept(page));

@@ -17,7 +17,12 @@ public interface Mailboxes<Command> extends Executor {
     void add(Command command);
 
     /** Like {@link #add}, but ahead of the entity's other commands. */
-    void addFirst(Command command);
+    default void addFirst(Command command) {
+        addFirst(command, Handling.NONE);
+    }
+
+    /** Likewise for a command that has a trace. */
+    void addFirst(Command command, Handling trace);
 
     /** Makes the commands of an entity wait until {@link #release} has been called as often. */
     void hold(String entityId);
@@ -29,10 +34,4 @@ public interface Mailboxes<Command> extends Executor {
 
     /** Returns the factory for actors that stop with the replica. */
     ActorRefFactory actors();
-
-    /** Returns the trace of the command that is being handled. */
-    Handling trace();
-
-    /** Traces the command that is being handled, which is from {@link #add}. */
-    void setTrace(Handling trace);
 }

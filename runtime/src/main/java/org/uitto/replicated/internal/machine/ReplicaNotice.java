@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.machine;
 import java.util.List;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.ReplicaSignal;
+import org.uitto.replicated.internal.protocol.Rejection;
 
 /** What a replica tells its {@link StateMachine}. A notice changes no state, except through the commands that it causes. */
 public sealed interface ReplicaNotice {
@@ -16,7 +17,7 @@ public sealed interface ReplicaNotice {
     record Proposed(List<?> events) implements ReplicaNotice {}
 
     /** A command from {@link Mailboxes#add} was rejected, for a reason that may pass if it {@code isTemporary}. */
-    record Rejected(Object command, String reason, boolean isTemporary) implements ReplicaNotice {}
+    record Rejected(Object command, Rejection reason, boolean isTemporary) implements ReplicaNotice {}
 
     /** The replica has terminated while it was the leader. */
     record Stopped() implements ReplicaNotice {}

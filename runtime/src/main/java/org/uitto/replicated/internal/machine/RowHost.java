@@ -21,19 +21,16 @@ public interface RowHost {
     /** A group and its slices. */
     record Route(String group, Slices slices) {}
 
-    /** Receives the events that concern the messages of an entity. */
-    interface Listener {
-        void onStashed(String entityId, long stashNumber);
+    /** What an event has done, or a command is about to do, to the stash of an entity. */
+    sealed interface StashChange {
+        record Added(String entityId, long number) implements StashChange {}
 
-        /**
-         * A command has left the stash.
-         *
-         * @param isDropped whether the command left the stash without having been handled
-         */
-        void onUnstashed(String entityId, long stashNumber, boolean isDropped);
+        record Removed(String entityId, long number) implements StashChange {}
 
-        /** The entity's stash was dropped with it. */
-        void onDeleted(String entityId);
+        /** A command that removes one stashed command unhandled, or {@link #ALL}. */
+        record Drop(String entityId, long number, String reason) implements StashChange {
+            public static final long ALL = -1;
+        }
     }
 
     default Rows rowsOf(Object state) {
@@ -83,7 +80,7 @@ public interface RowHost {
         return message;
     }
 
-    /** Returns whether an entity has caused {@code command} itself, so that no client would see its rejection. */
+    /** Returns whether {@code command} is work that was accepted earlier, and that nothing would send again after a rejection. */
     default boolean isInternal(Object command) {
         return false;
     }
@@ -93,7 +90,14 @@ public interface RowHost {
         return null;
     }
 
-    default void report(Object event, Listener listener) {}
+    default @Nullable StashChange stashChangeOf(Object eventOrCommand) {
+        return null;
+    }
+
+    /** Returns a stashed command as the bytes of a {@code StoredValue}. */
+    default byte[] stashedCommand(Object state, String entityId, long stashNumber) {
+        throw new IllegalStateException("A single actor has no stash");
+    }
 
     /** Returns the event that removes a command from a stash. */
     default Object removalFromStash(String entityId, long stashNumber) {

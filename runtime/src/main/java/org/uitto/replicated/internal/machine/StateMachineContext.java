@@ -41,6 +41,10 @@ public record StateMachineContext(
         return protocolVersion.getAsInt() >= ProtocolVersion.FOURTH;
     }
 
+    public boolean hasFifthVersion() {
+        return protocolVersion.getAsInt() >= ProtocolVersion.FIFTH;
+    }
+
     StateMachineContext reportingTo(MutableStateCopier.@Nullable Listener listener) {
         return new StateMachineContext(
                 system, clock, protocolVersion, isMemoryFull, isStateTrusted, isDisputed, listener);

@@ -19,6 +19,7 @@ import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.RowHost;
 import org.uitto.replicated.internal.machine.RowHost.Slices;
 import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /** The durable messages of one replica. Only the leader runs this code: the others just apply its row changes. Not thread-safe. */
 public final class GroupMessages {
@@ -82,7 +83,10 @@ public final class GroupMessages {
 
     /** Returns whether {@code command} concerns only the messages, and reaches no handler of the application. */
     public static boolean isRequest(Object command) {
-        return command instanceof MessageCommand || command instanceof MessagingContext.Task;
+        return command instanceof MessageCommand
+                || command instanceof MessagingContext.Task
+                || command instanceof StashedMessages.Return
+                || command instanceof MessageEraser.Discard;
     }
 
     /** Returns whether {@code command} asks for the next message of a receiver; see {@link #take}. */
@@ -96,6 +100,10 @@ public final class GroupMessages {
         Decision<Object, Object> decision = Decision.none(state);
         if (command instanceof MessagingContext.Task task) {
             task.action().accept(table);
+        } else if (command instanceof StashedMessages.Return step) {
+            decision = decision.andEvents(leader().stashes.onReturn(state, table, step), eventHandler);
+        } else if (command instanceof MessageEraser.Discard step) {
+            decision = decision.andEvents(leader().eraser.discard(table, step.rows()), eventHandler);
         } else {
             decision = Decisions.of(state, leader().onRequest(state, table, (MessageCommand) command), eventHandler);
         }
@@ -104,8 +112,8 @@ public final class GroupMessages {
     }
 
     /** Returns the message of a {@linkplain #isDelivery delivery}; null if none is due. */
-    public @Nullable Received take(Object state, Object command) {
-        return leader().take(tableOf(state), (InboxDispatcher.Next) command);
+    public @Nullable Received take(Object state, Object command, Handling trace) {
+        return leader().take(tableOf(state), (InboxDispatcher.Next) command, trace);
     }
 
     /**
@@ -114,7 +122,7 @@ public final class GroupMessages {
      * @param received the message that {@code command} has delivered, if any
      */
     public Decision<Object, Object> complete(
-            Object state, Object command, @Nullable Received received, Decision<Object, Object> own) {
+            Object state, Object command, Handling trace, @Nullable Received received, Decision<Object, Object> own) {
         if (host.rowsOf(state).isEmpty() && own.messages().isEmpty()) {
             return own;
         } else if (received != null && own.unhandledReason() != null) {
@@ -124,9 +132,7 @@ public final class GroupMessages {
         Decision<Object, Object> decision = received == null ? own : own.withGrowth(Decision.EXEMPT);
         String erased = host.erasedBy(command);
         if (erased == null) {
-            decision = decision.andEvents(
-                    leader().followStashes(table, own.events(), received == null ? null : received.message),
-                    eventHandler);
+            leader().stashes.follow(table, own.events(), received == null ? null : received.message);
         } else {
             leader().eraser.erase(table, erased, host.sliceOf(erased));
         }
@@ -136,8 +142,11 @@ public final class GroupMessages {
                         "The entities of " + setup.group().value()
                                 + " are about to be spread over several groups. Retry the command through ClusterSharding.entityRefFor.");
             }
+            if (received == null && !host.isInternal(command)) {
+                leader().requireSpace(table, own.messages());
+            }
             String senderId = Objects.requireNonNullElse(entities.addresseeOf(command), "");
-            leader().send(table, senderId, own.messages(), received != null || host.isInternal(command));
+            leader().send(table, senderId, own.messages(), received != null, trace);
             decision = decision.withoutMessages();
         }
         return table.toEvent().appendTo(decision, host);
@@ -172,10 +181,16 @@ public final class GroupMessages {
         return Decision.of(state, List.of(new Step.Reply(replyTo.unsafeUpcast(), message)));
     }
 
-    /** Returns a command that makes the erasure of an entity wait for the messages that it has sent; null if it need not wait. */
+    /** Returns the command that must precede the erasure of an entity; null if there is none. */
     public @Nullable Object beforeErasure(Object state, String entityId) {
-        // Any prerequisite returns the erasure to its mailbox, which the eraser holds.
-        return leader().eraser.delaysErasure(tableOf(state), entityId) ? new MessagingContext.Task(table -> {}) : null;
+        return leader().eraser.before(tableOf(state), entityId);
+    }
+
+    /** Returns the command that returns to the inbox the messages that {@code command} would drop from a stash; null if there are none. */
+    public @Nullable Object beforeDrop(Object state, Object command) {
+        return !host.rowsOf(state).isEmpty() && host.stashChangeOf(command) instanceof RowHost.StashChange.Drop drop
+                ? leader().stashes.before(tableOf(state), drop)
+                : null;
     }
 
     @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.
@@ -186,7 +201,10 @@ public final class GroupMessages {
             mailboxes = (Mailboxes<Object>) elected.mailboxes();
         } else if (notice instanceof ReplicaNotice.Rejected rejected
                 && rejected.command() instanceof InboxDispatcher.Next next) {
-            leader().dispatcher.onRejected(next, rejected.reason(), rejected.isTemporary());
+            leader().dispatcher.onRejected(next, rejected.reason().message(), rejected.isTemporary());
+        } else if (notice instanceof ReplicaNotice.Rejected rejected
+                && rejected.command() instanceof StashedMessages.Return step) {
+            leader().stashes.onRejected(step, rejected.reason().message());
         } else if (notice instanceof ReplicaNotice.Stopped) {
             endLeadership();
         } else if (notice instanceof ReplicaNotice.LineageChanged changed) {

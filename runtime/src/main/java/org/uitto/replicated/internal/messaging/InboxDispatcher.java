@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,14 +36,22 @@ final class InboxDispatcher {
     record Next(Message.Party sender, String entityId) implements EntityAddressing.Addressed {}
 
     /** A message of the inbox, and its failures in this term. */
-    static final class Attempt {
-        final long number;
+    private static final class Attempt {
+        private final long number;
         private int failureCount;
+
+        /** The number of attempts that a temporary cause has prevented. They do not lead to parking. */
+        private int waitCount;
+
         private boolean isBackingOff;
         private String error = "";
 
         private Attempt(long number) {
             this.number = number;
+        }
+
+        private boolean isDelayed() {
+            return failureCount + waitCount > 0;
         }
     }
 
@@ -51,9 +60,6 @@ final class InboxDispatcher {
     private final Map<Long, Attempt> stashed = new HashMap<>();
     private long lastQueued;
     private int loggedCount;
-
-    /** The latest result of {@link #take}. A rejection follows before the next command is handled. */
-    private @Nullable Attempt taken;
 
     InboxDispatcher(MessagingContext context) {
         this.context = context;
@@ -87,43 +93,46 @@ final class InboxDispatcher {
         queues.forEach((next, queue) -> queue.forEach(attempt -> {
             if (numbers.contains(attempt.number)) {
                 attempt.failureCount = 0;
+                attempt.waitCount = 0;
                 attempt.isBackingOff = false;
                 context.mailboxes.add(next);
             }
         }));
     }
 
-    /** Returns the message to handle now, if there is one. It counts as handled unless {@link #onRejected} follows. */
-    @Nullable
-    Attempt take(MessageTable table, Next next) {
+    /** Returns the number of the message to handle now, if there is one. It stays first in its queue until it has left the inbox. */
+    OptionalLong due(MessageTable table, Next next) {
         NavigableSet<Attempt> queue = queueOf(next);
         while (!queue.isEmpty() && table.get(MessageTable.INBOX, queue.first().number) == null) {
-            queue.pollFirst(); // Discarded, erased, or moved by a split.
+            queue.pollFirst(); // Handled, discarded, erased, or moved by a split.
         }
-        Attempt first = queue.isEmpty() ? null : queue.first();
-        taken = first == null || first.isBackingOff || table.get(MessageTable.PARKED, first.number) != null
-                ? null
-                : queue.pollFirst();
         if (queue.isEmpty()) {
             queues.remove(next);
-        } else if (taken != null) {
-            context.mailboxes.add(next);
+            return OptionalLong.empty();
+        } else if (queue.first().isBackingOff || table.get(MessageTable.PARKED, queue.first().number) != null) {
+            return OptionalLong.empty();
         }
-        return taken;
+        context.mailboxes.add(next);
+        return OptionalLong.of(queue.first().number);
     }
 
-    /** @param isTemporary whether the cause is a limit, for which no message is parked */
+    /**
+     * Delays the message that was {@linkplain #due due}.
+     *
+     * @param isTemporary whether the cause ends without an operator, so that the message is never parked for it
+     */
     void onRejected(Next next, String reason, boolean isTemporary) {
-        Attempt failed = Objects.requireNonNull(taken);
-        queueOf(next).add(failed);
-        onFailed(next, failed, reason, isTemporary);
+        NavigableSet<Attempt> queue = queues.get(next);
+        if (queue != null) {
+            onFailed(next, queue.first(), reason, isTemporary);
+        }
     }
 
     private void onFailed(Next next, Attempt failed, String reason, boolean isTemporary) {
         failed.isBackingOff = true;
         failed.error = reason.substring(0, Math.min(reason.length(), MAX_ERROR_CHARS));
-        failed.failureCount++;
-        if (!isTemporary && failed.failureCount >= context.settings.maxAttempts()) {
+        int count = isTemporary ? ++failed.waitCount : ++failed.failureCount;
+        if (!isTemporary && count >= context.settings.maxAttempts()) {
             context.submit(table -> {
                 byte[] message = table.get(MessageTable.INBOX, failed.number);
                 if (message != null) {
@@ -131,7 +140,7 @@ final class InboxDispatcher {
                 }
             });
         } else {
-            context.after(context.settings.backoff(failed.failureCount), () -> {
+            context.after(context.settings.backoff(count), () -> {
                 failed.isBackingOff = false;
                 context.mailboxes.add(next);
             });
@@ -151,14 +160,14 @@ final class InboxDispatcher {
         }
     }
 
-    /** Returns whether a message of the inbox, or one that it waits for, has failed. */
+    /** Returns whether a message of the inbox, or one that it waits for, has failed or is delayed. */
     boolean isStuck(MessageTable table, Message message) {
         NavigableSet<Attempt> queue = queues.get(nextOf(message));
         return queue != null && isStuck(table, queue);
     }
 
     private static boolean isStuck(MessageTable table, NavigableSet<Attempt> queue) {
-        return queue.first().failureCount > 0 || table.get(MessageTable.PARKED, queue.first().number) != null;
+        return queue.first().isDelayed() || table.get(MessageTable.PARKED, queue.first().number) != null;
     }
 
     /** Returns the receivers of {@code batch} and of the oldest queues that have the most messages behind a failed one. */
@@ -186,39 +195,38 @@ final class InboxDispatcher {
         SortedMap<Long, String> errors = new TreeMap<>();
         queues.values().stream()
                 .map(NavigableSet::first)
-                .filter(first -> first.failureCount > 0)
+                .filter(first -> first.isDelayed())
                 .forEach(first -> errors.put(first.number, first.error));
         return errors;
     }
 
-    /** Keeps the failures of the current message, so that one that is stashed and dropped again and again is parked too. */
-    void onStashed() {
-        Attempt attempt = Objects.requireNonNull(taken);
+    /** Keeps the failures of the message that was due, so that one that is stashed and dropped again and again is parked too. */
+    void onStashed(Message message) {
+        Attempt attempt = queueOf(nextOf(message)).first();
         if (attempt.failureCount > 0) {
             stashed.put(attempt.number, attempt);
         }
     }
 
+    /** Forgets a message that was handled from a stash. */
+    void onUnstashed(Message message) {
+        stashed.remove(message.number());
+    }
+
     /**
-     * Continues with a message that has left a stash.
+     * Continues with a message that has returned from a stash to its former position in the inbox.
      *
-     * @param hasReturned whether it is in the inbox again, at its former position
+     * @param error null if it has only followed an earlier message
      */
-    void onUnstashed(Message message, boolean hasReturned) {
+    void onReturned(Message message, @Nullable String error) {
+        Next next = nextOf(message);
         Attempt attempt = Objects.requireNonNullElse(stashed.remove(message.number()), new Attempt(message.number()));
-        if (hasReturned) {
-            Next next = nextOf(message);
-            queueOf(next).remove(attempt); // Left by a rejected command.
-            queueOf(next).add(attempt);
-            if (queueOf(next).first().number == attempt.number) {
-                onFailed(
-                        next,
-                        attempt,
-                        "The receiver stashed it, and then failed to handle it, stopped or was deleted",
-                        false);
-            } else {
-                context.mailboxes.add(next);
-            }
+        queueOf(next).remove(attempt);
+        queueOf(next).add(attempt);
+        if (error != null) {
+            onFailed(next, attempt, error, false);
+        } else {
+            context.mailboxes.add(next);
         }
     }
 }

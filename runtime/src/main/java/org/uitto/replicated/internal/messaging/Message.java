@@ -11,7 +11,7 @@ import org.uitto.kryo.StoredValue;
  * @param history the id of the sending group's log history, in which no number is used twice
  * @param number its number in the outbox; ascending for each slice of senders. Once it was stashed, its number in the inbox
  * @param trace the trace context of the command that sent it; may be empty
- * @param payload a {@link StoredValue}
+ * @param payload a {@link StoredValue}; from protocol version 5, empty while a stash has it
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record Message(
@@ -41,6 +41,10 @@ record Message(
 
     Message withNumber(long other) {
         return new Message(history, other, sender, receiver, sentAtMillis, trace, payload);
+    }
+
+    Message withPayload(byte[] other) {
+        return new Message(history, number, sender, receiver, sentAtMillis, trace, other);
     }
 
     /** Returns the components in order, with numbers as varints. */

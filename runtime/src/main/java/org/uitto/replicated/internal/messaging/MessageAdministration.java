@@ -23,8 +23,6 @@ import org.uitto.tls.internal.operator.OperatorAccess;
 
 /** Lists, retries and discards messages, on the leader. Not thread-safe. */
 final class MessageAdministration {
-    /** Keeps the changes within one log entry. */
-    private static final int MAX_RESOLVED = 100_000;
 
     private static final Pattern ID = Pattern.compile("(in|out|gap)-(\\d{1,18})");
     private static final Map<String, RowKind> KINDS =
@@ -135,8 +133,7 @@ final class MessageAdministration {
         if (named.isEmpty()) {
             return resolveInInbox(
                     table,
-                    table.all(MessageTable.PARKED)
-                            .limit(MAX_RESOLVED)
+                    context.settings.firstPageOf(table.all(MessageTable.PARKED)).stream()
                             .map(MessageTable::numberOf)
                             .toList(),
                     discards);

@@ -33,7 +33,7 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
      * The reply to a batch.
      *
      * @param isAccepted false if the group does not have exactly the slices of the batch
-     * @param blockedIds the receivers whose backlog must not grow, or it would fill the inbox
+     * @param blockedIds the receivers whose backlog must not grow, or it would fill the inbox. The empty id stands for all
      */
     record Delivered(boolean isAccepted, List<String> blockedIds) implements KryoSerializable {}
 

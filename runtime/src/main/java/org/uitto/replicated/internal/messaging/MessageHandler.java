@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +23,17 @@ import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.Decisions;
 import org.uitto.replicated.internal.machine.RowHost;
+import org.uitto.replicated.internal.machine.TemporaryRejectionException;
 import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 
 /** Decides how each command changes the outbox and the inbox, for one term of leadership. Not thread-safe. */
 final class MessageHandler {
-    /** Work that was accepted earlier may exceed the limits of the outbox by this factor, so that a backlog can drain. */
-    private static final int INTERNAL_HEADROOM = 2;
 
     final InboxDispatcher dispatcher;
     final MessageEraser eraser;
+    final StashedMessages stashes;
 
     private final EffectFactory<Object, Object> effects = EffectFactories.instance();
     private final MessagingContext context;
@@ -48,6 +50,9 @@ final class MessageHandler {
     private volatile MessageTable committed;
     private boolean hasCheckedForGaps;
 
+    /** Whether received messages have added to the outbox since it became full. Their senders are then asked to stop. */
+    private boolean isOverflowing;
+
     MessageHandler(MessagingContext context, RowHost host, Supplier<Lineage> lineage, MessageTable initial) {
         this.context = context;
         this.host = host;
@@ -57,7 +62,8 @@ final class MessageHandler {
         this.relay = new Relay(context, initial, this::supersededHistories);
         this.dispatcher = new InboxDispatcher(context);
         this.administration = new MessageAdministration(context, relay, dispatcher);
-        this.eraser = new MessageEraser(context, dispatcher);
+        this.eraser = new MessageEraser(context, host, dispatcher);
+        this.stashes = new StashedMessages(context, host, dispatcher);
         this.roundTrips = new RoundTripCheck("message", context.machine.system(), true, context.machine.clock());
         this.payloads = StoredValue.reader(context.codec);
         this.unregister = MessageBacklogs.register(
@@ -92,6 +98,7 @@ final class MessageHandler {
 
     void onCommitted(MessageTable table) {
         committed = table;
+        isOverflowing &= isOutboxFull(table);
         relay.onCommitted(table);
     }
 
@@ -126,10 +133,10 @@ final class MessageHandler {
     }
 
     private Effect<Object, Object> eraseCopies(Object state, MessageTable table, MessageCommand.EraseCopies request) {
-        boolean isErased = table.slices.equals(request.slices())
-                && (host.rowsOf(state).isEmpty() || eraser.eraseCopies(table, request, host.hasHandover(state)));
-        return effects.persist(isErased ? eraser.eraseStashed(table, request, host) : List.of())
-                .thenReply(request.replyTo(), after -> isErased);
+        boolean isAddressee = table.slices.equals(request.slices());
+        return isAddressee && !host.rowsOf(state).isEmpty()
+                ? eraser.eraseCopies(table, request, host.hasHandover(state))
+                : effects.reply(request.replyTo(), isAddressee);
     }
 
     private Effect<Object, Object> onBatch(Object state, MessageTable table, MessageCommand.Deliver batch) {
@@ -143,11 +150,15 @@ final class MessageHandler {
         }
         new BatchAcceptor(context, table, batch).accept();
         dispatcher.onAdded();
+        return effects.reply(batch.replyTo(), new MessageCommand.Delivered(true, blockedIds(table, batch)));
+    }
+
+    private List<String> blockedIds(MessageTable table, MessageCommand.Deliver batch) {
+        if (isOverflowing) {
+            return List.of("");
+        }
         boolean isFilling = table.inboxBytes() > context.settings.maxInboxBytes() / 4;
-        return effects.reply(
-                batch.replyTo(),
-                new MessageCommand.Delivered(
-                        true, isFilling ? dispatcher.stuckReceivers(table, batch.messages()) : List.of()));
+        return isFilling ? dispatcher.stuckReceivers(table, batch.messages()) : List.of();
     }
 
     /** The last quarter is reserved for batches that can be handled, so that a parked message does not keep out those of other groups. */
@@ -168,81 +179,99 @@ final class MessageHandler {
                 + ". Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.";
     }
 
-    /** Removes the next message from the inbox, and returns it; null if none is due. */
-    GroupMessages.@Nullable Received take(MessageTable table, InboxDispatcher.Next next) {
-        InboxDispatcher.Attempt attempt = dispatcher.take(table, next);
-        if (attempt == null) {
+    /**
+     * Removes the next message from the inbox, and returns it; null if none is due.
+     *
+     * @param trace that of {@code next}. If a traced message needs one, {@code next} is repeated with it
+     */
+    GroupMessages.@Nullable Received take(MessageTable table, InboxDispatcher.Next next, Handling trace) {
+        OptionalLong due = dispatcher.due(table, next);
+        if (due.isEmpty()) {
             return null;
         }
-        byte[] bytes = Objects.requireNonNull(table.remove(table.key(MessageTable.INBOX, attempt.number)));
-        Message message = Message.ofBytes(bytes);
-        if (!message.trace().isEmpty()) {
+        long number = due.getAsLong();
+        Message message = Message.ofBytes(Objects.requireNonNull(table.remove(table.key(MessageTable.INBOX, number))));
+        if (trace == Handling.NONE && !message.trace().isEmpty()) {
             CommandLocation location =
-                    new CommandLocation(context.setup.group(), context.setup.self(), context.term, 0, attempt.number);
-            context.mailboxes.setTrace(CommandTracing.of(context.machine.system())
+                    new CommandLocation(context.setup.group(), context.setup.self(), context.term, 0, number);
+            Handling started = CommandTracing.of(context.machine.system())
                     .tracer()
-                    .handled(location, message.trace().getBytes(UTF_8)));
+                    .handled(location, message.trace().getBytes(UTF_8));
+            if (started != Handling.NONE) {
+                context.mailboxes.addFirst(next, started);
+                return null;
+            }
         }
         return new GroupMessages.Received(
-                host.commandFor(next.entityId(), decode(message)), table, message.withNumber(attempt.number));
+                host.commandFor(next.entityId(), decode(message)), table, message.withNumber(number));
     }
 
     private Object decode(Message message) {
         try {
             return payloads.apply(message.payload()).value(context.codec);
         } catch (KryoSerializationException e) {
-            throw new IllegalStateException("Cannot read a durable message: " + e.getMessage(), e);
+            throw new TemporaryRejectionException(
+                    "This node cannot read the message, which waits for a leader that has its classes: "
+                            + e.getMessage());
         }
     }
 
     /**
-     * Follows what {@code events} do to stashes, and returns the further events that this needs.
-     *
-     * @param handled the message that has caused them, if any
+     * Throws unless new work may send {@code messages}. Work that was accepted earlier always may: no inbox waits for an outbox, so
+     * receivers that send to each other cannot deadlock.
      */
-    List<Object> followStashes(MessageTable table, List<Object> events, @Nullable Message handled) {
-        StashedMessages stashed = new StashedMessages(table, dispatcher, handled);
-        for (Object event : events) {
-            host.report(event, stashed);
+    void requireSpace(MessageTable table, List<PostCommitSideEffect.Send<?>> messages) {
+        if (isOutboxFull(table)) {
+            throw new ReplicationException.OutboxFull(
+                    "The outbox of " + context.group() + " is full with " + table.count(MessageTable.OUTBOX)
+                            + " messages and " + table.outboxBytes()
+                            + " bytes (uitto.messages.max-outbox-messages, max-outbox-bytes). Retry later; \"uitto messages\" shows what delays them.");
         }
-        return stashed.returnDropped(host);
+        for (PostCommitSideEffect.Send<?> send : messages) {
+            if (relay.isBlocked(receiverOf(send))) {
+                throw new ReplicationException.OutboxFull(
+                        "Too many messages for " + receiverOf(send)
+                                + " wait for a failed one or a full stash (a quarter of uitto.messages.max-inbox-bytes), or the outbox of its group is full. Retry later; \"uitto messages\" shows what delays them.");
+            }
+        }
     }
 
-    /** Adds {@code messages} to the outbox. */
-    void send(MessageTable table, String senderId, List<PostCommitSideEffect.Send<?>> messages, boolean isInternal) {
+    private boolean isOutboxFull(MessageTable table) {
+        return table.count(MessageTable.OUTBOX) >= context.settings.maxOutboxCount()
+                || table.outboxBytes() >= context.settings.maxOutboxBytes();
+    }
+
+    private static Message.Party receiverOf(PostCommitSideEffect.Send<?> send) {
+        return new Message.Party(send.group(), send.entityId(), send.slice());
+    }
+
+    /**
+     * Adds {@code messages} to the outbox.
+     *
+     * @param isForwarded whether a received message has caused them
+     */
+    void send(
+            MessageTable table,
+            String senderId,
+            List<PostCommitSideEffect.Send<?>> messages,
+            boolean isForwarded,
+            Handling trace) {
         if (!context.machine.hasFourthVersion()) {
             throw new IllegalStateException(upgradeAdvice());
         }
-        requireSpace(table, isInternal ? INTERNAL_HEADROOM : 1);
+        isOverflowing |= isForwarded && isOutboxFull(table);
         Message.Party sender = new Message.Party(context.name, senderId, host.sliceOf(senderId));
-        messages.forEach(send -> add(table, sender, send));
+        messages.forEach(send -> add(table, sender, send, trace));
     }
 
-    private void requireSpace(MessageTable table, int factor) {
-        int count = table.count(MessageTable.OUTBOX);
-        if (count / factor >= context.settings.maxOutboxCount()
-                || table.outboxBytes() / factor >= context.settings.maxOutboxBytes()) {
-            throw new ReplicationException.OutboxFull(
-                    "The outbox of " + context.group() + " is full with " + count + " messages and "
-                            + table.outboxBytes()
-                            + " bytes (uitto.messages.max-outbox-messages, max-outbox-bytes). Retry later; \"uitto messages\" shows what delays them.");
-        }
-    }
-
-    private void add(MessageTable table, Message.Party sender, PostCommitSideEffect.Send<?> send) {
-        Message.Party receiver = new Message.Party(send.group(), send.entityId(), send.slice());
-        if (relay.isBlocked(receiver)) {
-            throw new ReplicationException.OutboxFull(
-                    "Too many messages for " + receiver
-                            + " wait for a failed one (a quarter of uitto.messages.max-inbox-bytes). Retry or discard it with \"uitto messages\".");
-        }
+    private void add(MessageTable table, Message.Party sender, PostCommitSideEffect.Send<?> send, Handling trace) {
         int lengthBytes = table.send(new Message(
                 lineage.get().isKnown() ? lineage.get().currentId() : provisionalHistory,
                 table.lastSent() + 1,
                 sender,
-                receiver,
+                receiverOf(send),
                 context.nowMillis(),
-                context.mailboxes.trace().context(),
+                trace.context(),
                 encode(send.message())));
         if (lengthBytes > context.settings.maxMessageBytes()) {
             throw new IllegalArgumentException("A durable message has " + lengthBytes + " bytes, but may have only "

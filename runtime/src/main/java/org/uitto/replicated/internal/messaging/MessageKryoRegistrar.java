@@ -16,6 +16,7 @@ import org.uitto.replicated.internal.machine.ActorWithRows;
 import org.uitto.replicated.internal.machine.RowHost.Route;
 import org.uitto.replicated.internal.machine.RowHost.Slices;
 import org.uitto.replicated.internal.machine.RowsChanged;
+import org.uitto.replicated.internal.proxy.AskFailure;
 
 /** Registers the formats of durable messages. Named in {@code uitto.kryo.registrars}. */
 public final class MessageKryoRegistrar implements KryoRegistrar {
@@ -75,6 +76,7 @@ public final class MessageKryoRegistrar implements KryoRegistrar {
         add(registrations, MessageCommand.CopiesErased.class, 623, TEXT, ref);
         add(registrations, MessageCommand.Delivered.class, 624, WireFormat.BOOLEAN, TEXT.list(limits, 1));
         add(registrations, MessageCommand.Probe.class, 625, TEXT, ref);
+        registrations.register(AskFailure.class, 626, AskFailure.format());
     }
 
     private static <R extends Record> void add(

@@ -3,10 +3,14 @@ package org.uitto.replicated.internal.messaging;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.store.internal.rows.Row;
 
 /**
  * The settings below {@code uitto.messages}.
@@ -22,6 +26,7 @@ public record MessageSettings(
         Duration maxBackoff,
         long maxMessageBytes) {
     private static final int MAX_DOUBLINGS = 30;
+    private static final int REMOVAL_OVERHEAD_BYTES = 24;
 
     /** Throws a {@link ConfigException} if a setting is invalid. */
     public static MessageSettings of(Config config) {
@@ -45,6 +50,18 @@ public record MessageSettings(
             throw new ConfigException.BadValue(path, "it must be greater than 0");
         }
         return value;
+    }
+
+    /** Returns the first of {@code rows} whose removal fits into one log entry, with that from a stash; at least one. */
+    List<Row> firstPageOf(Stream<Row> rows) {
+        List<Row> page = new ArrayList<>();
+        long freeBytes = maxMessageBytes;
+        for (Iterator<Row> each = rows.iterator(); each.hasNext() && freeBytes > 0; ) {
+            Row row = each.next();
+            page.add(row);
+            freeBytes -= 2L * row.key().bytes().length + REMOVAL_OVERHEAD_BYTES;
+        }
+        return page;
     }
 
     /** Returns the delay after {@code failures} failures in a row, at least 1. */

@@ -9,8 +9,12 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 
 /** The environment of the relay and the dispatcher for one term of leadership. Used on the replica's thread. */
 final class MessagingContext {
-    /** A step of the leader that reads the latest rows, and may change them. */
-    record Task(Consumer<MessageTable> action) implements EntityAddressing.Addressed {}
+    /**
+     * A step of the leader that reads the latest rows, and may change them.
+     *
+     * @param entityId the entity in whose mailbox it waits; empty for none
+     */
+    record Task(String entityId, Consumer<MessageTable> action) implements EntityAddressing.Addressed {}
 
     final GroupMessages.Setup setup;
     final StateMachineContext machine;
@@ -47,7 +51,7 @@ final class MessagingContext {
     }
 
     void submit(Consumer<MessageTable> action) {
-        mailboxes.add(new Task(action));
+        mailboxes.add(new Task("", action));
     }
 
     /** Runs {@code task} on the replica's thread, if this leadership lasts. Thread-safe. */

@@ -127,7 +127,8 @@ final class Relay {
 
     /** Returns whether the group of {@code receiver} has asked for no more messages to it. */
     boolean isBlocked(Message.Party receiver) {
-        return channelTo(receiver).blockedIds.contains(receiver.entityId());
+        List<String> blockedIds = channelTo(receiver).blockedIds;
+        return blockedIds.contains(receiver.entityId()) || blockedIds.contains("");
     }
 
     /** Sends a batch to each group of {@code receiver}, even an empty one. */

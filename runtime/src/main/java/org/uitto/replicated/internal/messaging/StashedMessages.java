@@ -1,94 +1,114 @@
 package org.uitto.replicated.internal.messaging;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.RowHost;
+import org.uitto.replicated.internal.machine.RowHost.StashChange;
 import org.uitto.store.internal.rows.Row;
-import org.uitto.store.internal.rows.RowKey;
 
 /**
- * Follows the events of one command, and keeps a copy of each durable message while it is stashed. One that a stash drops returns to the
- * inbox together with the later ones from its sender, which therefore cannot overtake it. Not thread-safe.
+ * Keeps a row for each durable message while it is stashed, on the leader. Before a stash drops one, it returns to the inbox with the
+ * later ones from its sender. Each has its own log entry, and the newest returns first, so the stash always has the older ones, even
+ * after a failover. Not thread-safe.
  */
-final class StashedMessages implements RowHost.Listener {
-    private final MessageTable table;
+final class StashedMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(StashedMessages.class);
+
+    /**
+     * The command that moves one message from a stash to the inbox.
+     *
+     * @param error null if it only follows an earlier message from its sender
+     */
+    record Return(
+            String entityId, long stashNumber, @Nullable String error) implements EntityAddressing.Addressed {}
+
+    private final MessagingContext context;
+    private final RowHost host;
     private final InboxDispatcher dispatcher;
-    private final @Nullable Message handled;
-    /** Reads of the table do not see these removals yet. */
-    private final Set<RowKey> removed = new HashSet<>();
-    /** By their numbers in the inbox. */
-    private final SortedMap<Long, Message> dropped = new TreeMap<>();
 
-    /** @param handled the message that the command handles, if any, with its number in the inbox */
-    StashedMessages(MessageTable table, InboxDispatcher dispatcher, @Nullable Message handled) {
-        this.table = table;
+    StashedMessages(MessagingContext context, RowHost host, InboxDispatcher dispatcher) {
+        this.context = context;
+        this.host = host;
         this.dispatcher = dispatcher;
-        this.handled = handled;
     }
 
-    @Override
-    public void onStashed(String entityId, long stashNumber) {
-        if (handled != null) {
-            table.add(table.key(MessageTable.STASHED, entityId, stashNumber), handled.toBytes());
-            dispatcher.onStashed();
-        }
-    }
-
-    @Override
-    public void onUnstashed(String entityId, long stashNumber, boolean isDropped) {
-        RowKey key = table.key(MessageTable.STASHED, entityId, stashNumber);
-        byte[] bytes = table.remove(key);
-        if (bytes == null) {
-            return;
-        }
-        removed.add(key);
-        Message message = Message.ofBytes(bytes);
-        if (isDropped) {
-            dropped.put(message.number(), message);
-        } else {
-            dropped.remove(message.number());
-            dispatcher.onUnstashed(message, false);
-        }
-    }
-
-    @Override
-    public void onDeleted(String entityId) {
-        remainingIn(entityId).forEach(row -> onUnstashed(entityId, MessageTable.numberOf(row), true));
-    }
-
-    private List<Row> remainingIn(String entityId) {
-        return table.named(MessageTable.STASHED, entityId)
-                .filter(row -> !removed.contains(row.key()))
-                .toList();
-    }
-
-    /** Moves the dropped messages and their successors to the inbox. Returns the events that remove the latter from the stash. */
-    List<Object> returnDropped(RowHost host) {
-        if (dropped.isEmpty()) {
-            return List.of();
-        }
-        Map<Message.Party, Long> firstBySender = new HashMap<>();
-        dropped.forEach((number, message) -> firstBySender.putIfAbsent(message.sender(), number));
-        String entityId = dropped.values().iterator().next().receiver().entityId(); // A command has one entity.
-        List<Object> removals = new ArrayList<>();
-        for (Row row : remainingIn(entityId)) {
-            Message message = Message.ofBytes(row.value());
-            if (message.number() > firstBySender.getOrDefault(message.sender(), Long.MAX_VALUE)) {
-                onUnstashed(entityId, MessageTable.numberOf(row), true);
-                removals.add(host.removalFromStash(entityId, MessageTable.numberOf(row)));
+    /**
+     * Follows what the events of one command do to a stash.
+     *
+     * @param handled the message that the command handles, if any, with its number in the inbox
+     */
+    void follow(MessageTable table, List<Object> events, @Nullable Message handled) {
+        for (Object event : events) {
+            StashChange change = host.stashChangeOf(event);
+            if (change instanceof StashChange.Added added && handled != null) {
+                // An entry may be too small for two copies of the payload, but a leader of release 0.4 needs it in the
+                // row.
+                Message copy = context.machine.hasFifthVersion() ? handled.withPayload(new byte[0]) : handled;
+                table.add(table.key(MessageTable.STASHED, added.entityId(), added.number()), copy.toBytes());
+                dispatcher.onStashed(handled);
+            } else if (change instanceof StashChange.Removed removed) {
+                byte[] row = table.remove(table.key(MessageTable.STASHED, removed.entityId(), removed.number()));
+                if (row != null) {
+                    dispatcher.onUnstashed(Message.ofBytes(row));
+                }
             }
         }
-        dropped.forEach((number, message) -> {
-            table.add(table.key(MessageTable.INBOX, number), message.toBytes());
-            dispatcher.onUnstashed(message, true);
-        });
-        return removals;
+    }
+
+    /** Returns the command that makes the messages of {@code drop} return first; null if it concerns none. */
+    MessagingContext.@Nullable Task before(MessageTable table, StashChange.Drop drop) {
+        String id = drop.entityId();
+        boolean isAll = drop.number() == StashChange.Drop.ALL;
+        if (!isAll && table.get(table.key(MessageTable.STASHED, id, drop.number())) == null) {
+            return null;
+        }
+        List<Return> returns = new ArrayList<>();
+        Set<Message.Party> senders = new HashSet<>();
+        for (Row row : table.named(MessageTable.STASHED, id).toList()) {
+            long number = MessageTable.numberOf(row);
+            Message.Party sender = Message.ofBytes(row.value()).sender();
+            if (senders.contains(sender)) {
+                returns.add(new Return(id, number, null));
+            } else if (isAll || number == drop.number()) {
+                senders.add(sender);
+                returns.add(new Return(id, number, "The receiver stashed it. " + drop.reason()));
+            }
+        }
+        return returns.isEmpty()
+                ? null
+                : new MessagingContext.Task(id, latest -> returns.forEach(context.mailboxes::addFirst));
+    }
+
+    /** Repeats a step before any other command of its entity. It fits into an entry unless the limit was lowered after the message was sent. */
+    void onRejected(Return step, String reason) {
+        LOG.error(
+                "Group {} cannot return a durable message from the stash of {} to the inbox, and keeps trying: {}",
+                context.group(),
+                step.entityId(),
+                reason);
+        context.mailboxes.hold(step.entityId());
+        context.mailboxes.addFirst(step);
+        context.after(context.settings.maxBackoff(), () -> context.mailboxes.release(step.entityId()));
+    }
+
+    /** Moves a message to the inbox, and returns the event that removes it from the stash; none if it was erased or moved meanwhile. */
+    List<Object> onReturn(Object state, MessageTable table, Return step) {
+        byte[] row = table.remove(table.key(MessageTable.STASHED, step.entityId(), step.stashNumber()));
+        if (row == null) {
+            return List.of();
+        }
+        Message message = Message.ofBytes(row);
+        if (message.payload().length == 0) {
+            message = message.withPayload(host.stashedCommand(state, step.entityId(), step.stashNumber()));
+        }
+        table.add(table.key(MessageTable.INBOX, message.number()), message.toBytes());
+        dispatcher.onReturned(message, step.error());
+        return List.of(host.removalFromStash(step.entityId(), step.stashNumber()));
     }
 }

@@ -252,7 +252,9 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
             return;
         }
         clockCorrection.check();
-        replica.timers.fire(timer.key(), leadership.speculativeState()).ifPresent(leadership.mailboxes()::add);
+        replica.timers
+                .fire(timer.key(), leadership.speculativeState())
+                .ifPresent(command -> leadership.addTimerCommand(command, replica.timers.declares(timer.key())));
         resumeCommands();
     }
 

@@ -24,8 +24,10 @@ import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.messaging.GroupMessages;
 import org.uitto.replicated.internal.messaging.MessageCommand;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
  * Adds idempotency keys and durable messages to the state machine of an application. Both are rows in the group's state. The leader
@@ -57,17 +59,23 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
 
     @Override
     public Decision<Object, Object> handle(Object state, Object command) {
+        return command instanceof Traced traced
+                ? handle(state, traced.command(), traced.trace())
+                : handle(state, command, Handling.NONE);
+    }
+
+    private Decision<Object, Object> handle(Object state, Object command, Handling trace) {
         if (command instanceof KeyTask task) {
             return keys.run(state, task);
         } else if (GroupMessages.isRequest(command)) {
             return messages.handleRequest(state, command);
         } else if (!GroupMessages.isDelivery(command)) {
-            return messages.complete(state, command, null, handleInMachine(state, command));
+            return messages.complete(state, command, trace, null, handleInMachine(state, command));
         }
-        GroupMessages.Received received = messages.take(state, command);
+        GroupMessages.Received received = messages.take(state, command, trace);
         return received == null
                 ? Decision.none(state)
-                : messages.complete(state, received.command, received, handleInMachine(state, received.command));
+                : messages.complete(state, received.command, trace, received, handleInMachine(state, received.command));
     }
 
     /** Passes a command to the application's machine, and records its idempotency key if it has one. */
@@ -112,10 +120,10 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
         return events.isEmpty() ? state : rewrap(state, machine.apply(unwrap(state), events));
     }
 
-    /** An erasure waits for the entity's messages and keys. A message waits for the same as any command of its receiver. */
+    /** An erasure waits for the entity's messages and keys, and the drop of a stash for the return of its messages. A message waits for the same as any command of its receiver. */
     @Override
     public @Nullable Object prerequisite(Object state, Object command) {
-        if (command instanceof KeyTask) {
+        if (command instanceof KeyTask || GroupMessages.isRequest(command)) {
             return null;
         } else if (command instanceof EntityAddressing.Addressed own) {
             return own.entityId().isEmpty()
@@ -123,7 +131,7 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
                     : machine.prerequisite(unwrap(state), host.commandFor(own.entityId(), own));
         }
         String erased = host.erasedBy(command);
-        Object first = erased == null ? null : messages.beforeErasure(state, erased);
+        Object first = erased == null ? messages.beforeDrop(state, command) : messages.beforeErasure(state, erased);
         first = erased == null || first != null ? first : keys.beforeErasure(state, erased);
         return first != null ? first : machine.prerequisite(unwrap(state), command);
     }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -169,6 +170,16 @@ final class RunningTimers<Command, State> {
         }
     }
 
+    /** Returns the test of whether a state declares the timer that has just fired. */
+    Predicate<State> declares(Object key) {
+        Timer<Command> fired = Objects.requireNonNull(running.get(key)).timer;
+        return state -> declared(key, fired, state).isPresent();
+    }
+
+    private Optional<Timer<Command>> declared(Object key, Timer<Command> timer, State state) {
+        return timersOf(state).map(requested -> requested.get(key)).filter(timer::hasSameSchedule);
+    }
+
     private Optional<Command> commandIfDue(Object key, State speculative) {
         Running<Command> timer = running.get(key);
         if (timer == null) {
@@ -185,11 +196,6 @@ final class RunningTimers<Command, State> {
                     : Duration.ofNanos(Backoff.nanosAfter(RETRY_DELAY, timer.fireCount));
         }
         schedule(key, timer);
-        return isDue
-                ? timersOf(speculative)
-                        .map(requested -> requested.get(key))
-                        .filter(timer.timer::hasSameSchedule)
-                        .map(Timer::command)
-                : Optional.empty();
+        return isDue ? declared(key, timer.timer, speculative).map(Timer::command) : Optional.empty();
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorRefFactory;
@@ -60,7 +61,6 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
     /** The commands of each session that has some here, by number. */
     private final Map<LeaderSession, Map<Long, QueuedCommand<Command>>> bySession = new LinkedHashMap<>();
 
-    private @Nullable QueuedCommand<Command> current;
     private int sessionCommandCount;
     private long nextInternalNumber = 1;
 
@@ -83,35 +83,28 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
 
     @Override
     public void add(Command command) {
-        enqueue(internal(command), false);
+        enqueue(internal(command, Handling.NONE), false);
+    }
+
+    /** Adds a command that is skipped if it has to wait, and {@code isObsolete} by then. */
+    void add(Command command, BooleanSupplier isObsolete) {
+        QueuedCommand<Command> queued = internal(command, Handling.NONE);
+        if (isOccupied(queued.entityId)) {
+            queued.isObsolete = isObsolete;
+        }
+        enqueue(queued, false);
     }
 
     @Override
-    public void addFirst(Command command) {
-        enqueue(internal(command), true);
+    public void addFirst(Command command, Handling trace) {
+        enqueue(internal(command, trace), true);
     }
 
-    void onHandling(QueuedCommand<Command> queued) {
-        current = queued;
-    }
-
-    @Override
-    public Handling trace() {
-        return Objects.requireNonNull(current).origin.handling();
-    }
-
-    @Override
-    public void setTrace(Handling trace) {
-        CommandOrigin origin = Objects.requireNonNull(current).origin;
-        current.origin = new CommandOrigin(
-                origin.proxy(), origin.header(), origin.number(), origin.replyTo(), origin.isLocal(), trace);
-    }
-
-    private QueuedCommand<Command> internal(Command command) {
+    private QueuedCommand<Command> internal(Command command, Handling trace) {
         long number = nextInternalNumber++;
         BatchHeader header = new BatchHeader(NO_SESSION, term, number, number, number, false);
         CommandOrigin origin =
-                new CommandOrigin(context.getSystem().ignoreRef(), header, number, Optional.empty(), true);
+                new CommandOrigin(context.getSystem().ignoreRef(), header, number, Optional.empty(), true, trace);
         return new QueuedCommand<>(null, origin, command, entities.addresseeOf(command));
     }
 

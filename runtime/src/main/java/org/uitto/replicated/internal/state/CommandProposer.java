@@ -17,6 +17,8 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.TemporaryRejectionException;
+import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
@@ -33,6 +35,7 @@ import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 import org.uitto.replicated.internal.state.HandledCommand.Unconfirmed;
 import org.uitto.replicated.internal.state.LeaderTermState.LeadershipSetup;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
  * Asks the state machine for the decision of one command at a time, and turns it into a log entry, a result that waits for a leadership
@@ -114,10 +117,10 @@ final class CommandProposer<Command, Event, State> {
             mailboxes.addFirst(prerequisite);
             return true;
         }
-        mailboxes.onHandling(queued);
+
         Rejection rejection;
         try {
-            Decision<Event, State> decision = machine.handle(speculative, command);
+            Decision<Event, State> decision = machine.handle(speculative, traced(command, origin.handling()));
             if (!decision.events().isEmpty()) {
                 return propose(queued, decision);
             } else if (session == null || !EffectRunner.hasSideEffects(origin, decision)) {
@@ -129,6 +132,9 @@ final class CommandProposer<Command, Event, State> {
             } else {
                 return false;
             }
+            return true;
+        } catch (TemporaryRejectionException e) {
+            reject(queued, Rejection.of(String.valueOf(e.getMessage())), true);
             return true;
         } catch (SlicesMovedException e) {
             rejection = e.rejection();
@@ -152,6 +158,11 @@ final class CommandProposer<Command, Event, State> {
         return true;
     }
 
+    @SuppressWarnings("unchecked") // The outermost state machine takes any object.
+    private Command traced(Command command, Handling trace) {
+        return trace == Handling.NONE ? command : (Command) new Traced(command, trace);
+    }
+
     /**
      * Rejects a command. The rejection is sent only after leadership is confirmed, because an earlier attempt may be in
      * another node's log, and would take effect if that node became leader.
@@ -161,10 +172,13 @@ final class CommandProposer<Command, Event, State> {
     }
 
     void reject(QueuedCommand<Command> queued, Rejection reason) {
+        reject(queued, reason, false);
+    }
+
+    private void reject(QueuedCommand<Command> queued, Rejection reason, boolean isTemporary) {
         if (queued.session == null) {
-            boolean isTemporary = reason.code() == ErrorCode.MEMORY_LIMIT || reason.code() == ErrorCode.OUTBOX_FULL;
             queued.origin.handling().ended("rejected");
-            machine.onNotice(speculative, new ReplicaNotice.Rejected(queued.command, reason.message(), isTemporary));
+            machine.onNotice(speculative, new ReplicaNotice.Rejected(queued.command, reason, isTemporary));
         } else {
             reject(queued.session, queued.origin, queued.entityId, reason);
         }

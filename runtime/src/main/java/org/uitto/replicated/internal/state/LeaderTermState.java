@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -249,6 +250,11 @@ public final class LeaderTermState<Command, Event, State> {
         return mailboxes;
     }
 
+    /** Queues the command of a timer, which is handled only if the state at its turn still {@code declaresTimer}. */
+    public void addTimerCommand(Command command, Predicate<State> declaresTimer) {
+        mailboxes.add(command, () -> !declaresTimer.test(proposer.speculative));
+    }
+
     /** Handles the commands in the mailboxes whose turn has come. In a dispute, those of clients are rejected, and the leader's own wait. */
     public void handleQueued() {
         time.advance();
@@ -259,7 +265,7 @@ public final class LeaderTermState<Command, Event, State> {
                             || machine.isAllowedInDispute(proposer.speculative, queued.command, false));
             if (next == null) {
                 return;
-            } else if (next.isGivenUp()) {
+            } else if (next.isGivenUp() || next.isObsolete.getAsBoolean()) {
                 next.origin.handling().ended("given-up");
             } else if (setup.dispute().get().isPresent()
                     && !machine.isAllowedInDispute(proposer.speculative, next.command, false)) {

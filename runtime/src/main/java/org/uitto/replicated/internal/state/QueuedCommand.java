@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.LeaderSession;
@@ -19,6 +20,9 @@ final class QueuedCommand<Command> {
 
     /** Whether it has entered a mailbox, so that its session has continued without it. */
     boolean hasLeftSession;
+
+    /** Evaluated at its turn; true if the timer that has sent it was cancelled while it waited. */
+    BooleanSupplier isObsolete = () -> false;
 
     QueuedCommand(@Nullable LeaderSession session, CommandOrigin origin, Command command, @Nullable String entityId) {
         this.session = session;

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.messaging;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ final class Peer extends ReplicatedBehavior<Peer.Command, Peer.Line, Peer.Lines>
     /** Sends each text to the first address of {@code path}, which forwards it along the rest. */
     record Emit(List<String> path, List<String> texts, ActorRef<Integer> replyTo) implements Command {}
 
-    /** A text that starts with "quiet" is forwarded without an event, and "unhandled" is unhandled. */
+    /** A text that starts with "quiet" is forwarded without an event, "twice" is forwarded twice, and "unhandled" is unhandled. */
     record Note(String from, List<String> path, String text) implements Command {}
 
     record Get(ActorRef<Lines> replyTo) implements Command {}
@@ -110,7 +111,10 @@ final class Peer extends ReplicatedBehavior<Peer.Command, Peer.Line, Peer.Lines>
         }
         return note.text.equals("unhandled")
                 ? Effect().unhandled()
-                : forward(List.of(new Line("received", note.from, note.text)), note.path, List.of(note.text));
+                : forward(
+                        List.of(new Line("received", note.from, note.text.stripTrailing())),
+                        note.path,
+                        Collections.nCopies(note.text.equals("twice") ? 2 : 1, note.text));
     }
 
     private Effect<Line, Lines> forward(List<Line> first, List<String> path, List<String> texts) {

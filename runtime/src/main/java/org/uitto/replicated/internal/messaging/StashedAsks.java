@@ -1,0 +1,87 @@
+package org.uitto.replicated.internal.messaging;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.uitto.kryo.SizeLimit;
+import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
+import org.uitto.replicated.internal.proxy.AskFailure;
+
+/** Sends the outcome of a stashed command directly to its caller, because its proxy counts it as done. Not thread-safe. */
+public final class StashedAsks {
+    private static final String MAX_REPLY_BYTES = "uitto.replica.max-answer-bytes";
+
+    private final StateMachineContext context;
+    private final ValueCodec codec;
+
+    public StashedAsks(StateMachineContext context) {
+        this.context = context;
+        this.codec = new ValueCodec(context.system());
+    }
+
+    /** Fails the ask that waits for {@code command}, if there is one. */
+    public void fail(Object command, Rejection reason) {
+        AskFailure failure = new AskFailure(reason);
+        ReplyTargets.of(command)
+                .filter(ReplyTargets::isAsk)
+                .ifPresent(ask -> Adapter.toClassic(ask)
+                        .tell(
+                                isRemote(ask) && context.hasFifthVersion() ? failure : failure.toStatus(),
+                                org.apache.pekko.actor.ActorRef.noSender()));
+    }
+
+    private static boolean isRemote(ActorRef<?> ref) {
+        return !ReplyTargets.isLocalAsk(ref) && ref.path().address().hasGlobalScope();
+    }
+
+    /** Returns {@code decision} with a reply to {@code command} that can be of any allowed size. Throws if it cannot be computed or sent. */
+    public <E, S> Decision<E, S> withSendableReply(Object command, Decision<E, S> decision) {
+        Step.Reply reply = ReplyTargets.of(command).map(decision::replyTo).orElse(null);
+        if (reply == null) {
+            return decision;
+        }
+        Object message = reply.message();
+        if (!isRemote(reply.replyTo())) {
+            return decision;
+        }
+        LargeMessages messages = LargeMessages.get(context.system());
+        int lengthBytes = lengthOf(message, messages);
+        Step.Callback send = new Step.Callback(() -> messages.tell(reply.replyTo(), message, lengthBytes), false);
+        List<Step> steps = new ArrayList<>(decision.steps());
+        if (!(command instanceof KeyedCommand)) {
+            steps.set(steps.indexOf(reply), send);
+        } else if (lengthBytes > unchunkedLimit().maxBytes()) {
+            steps.add(
+                    send); // The reply stays, to be stored with the key. An ask takes one of the two, and remoting may
+            // drop the first.
+        }
+        return decision.withSteps(steps);
+    }
+
+    private SizeLimit unchunkedLimit() {
+        return new SizeLimit(
+                context.system().settings().config().getBytes(MAX_REPLY_BYTES).intValue(), MAX_REPLY_BYTES);
+    }
+
+    private int lengthOf(Object reply, LargeMessages messages) {
+        SizeLimit limit = messages.atLeast(unchunkedLimit());
+        try {
+            int lengthBytes = codec.writeReply(reply, limit).length;
+            if (lengthBytes > limit.maxBytes()) {
+                throw new IllegalArgumentException("Its reply has " + lengthBytes + " bytes; " + limit.inWords());
+            }
+            return lengthBytes;
+        } catch (CodecException e) {
+            throw new IllegalArgumentException("Its reply cannot be serialized: " + e.getMessage(), e);
+        }
+    }
+}

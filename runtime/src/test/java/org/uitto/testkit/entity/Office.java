@@ -1,0 +1,154 @@
+package org.uitto.testkit.entity;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.uitto.entity.Deletable;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.Timers;
+
+/** Records its tasks, and stashes them while it is closed. The order "at" or "every" gives it such a timer. */
+final class Office extends ReplicatedBehavior<Office.Command, String, Office.Records>
+        implements Deletable<Office.Records> {
+    static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Office");
+    static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    static final Config REGISTRATIONS = ConfigFactory.parseString("""
+    uitto.kryo.registrations {
+      "org.uitto.testkit.entity.Office$Command" { Order = 7200, Task = 7201, Fired = 7202 }
+      "org.uitto.testkit.entity.Office$Records" = 7203
+    }
+    """);
+
+    /** Makes the task "newer" unreadable, as if the nodes lacked its classes. */
+    static volatile boolean isOutdated;
+
+    sealed interface Command extends KryoSerializable {}
+
+    /** Never stashed. Its text is recorded, unless it is "get". */
+    record Order(String text, ActorRef<Records> replyTo) implements Command {}
+
+    /** Its text is recorded, unless it names a failure. */
+    record Task(String text, ActorRef<Records> replyTo) implements Command {
+        Task {
+            if (isOutdated && text.equals("newer")) {
+                throw new IllegalArgumentException("Unknown task");
+            }
+        }
+    }
+
+    record Fired(String timer) implements Command {}
+
+    record Records(List<String> all) implements KryoSerializable {
+        boolean isClosed() {
+            return all.lastIndexOf("close") > all.lastIndexOf("open");
+        }
+
+        /** Returns the records after the last "open". */
+        List<String> sinceOpened() {
+            return all.subList(all.lastIndexOf("open") + 1, all.size());
+        }
+    }
+
+    private final TimerScheduler<Command> scheduler;
+
+    private Office(TimerScheduler<Command> scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    static Entity<Command, ?> entity() {
+        return Entity.of(KEY, context -> Behaviors.<Command>withTimers(Office::new));
+    }
+
+    /** A log entry may have 64 KiB. */
+    static EntityTestKit kit(String settings) {
+        return EntityTestKit.of(entity())
+                .config(ConfigFactory.parseString(
+                                "uitto { pieces.max-bytes = 64 KiB, replica.max-event-bytes = 64 KiB }\n" + settings)
+                        .withFallback(REGISTRATIONS));
+    }
+
+    @Override
+    public boolean isDeleted(Records state) {
+        return state.all().contains("deleted");
+    }
+
+    @Override
+    protected Records emptyState() {
+        return new Records(List.of());
+    }
+
+    @Override
+    protected CommandHandler<Command, String, Records> commandHandler() {
+        return (state, command) -> {
+            if (command instanceof Order order) {
+                return onOrder(order);
+            } else if (state.isClosed()) {
+                return Effect().stash();
+            }
+            return command instanceof Task task ? onTask(task) : Effect().persist(((Fired) command).timer() + " fired");
+        };
+    }
+
+    private Effect<String, Records> onOrder(Order order) {
+        Effect<String, Records> recorded = Effect().persist(order.text()).thenReply(order.replyTo(), after -> after);
+        return switch (order.text()) {
+            case "get" -> Effect().none().thenReply(order.replyTo(), after -> after);
+            case "open", "look" -> recorded.thenUnstashAll();
+
+            case "delete too large" -> Effect().persist(List.of("x".repeat(70_000), "deleted"));
+            case "stop" -> recorded.thenStop();
+            case "schedule" ->
+                recorded.thenRun(
+                        (Records after) -> scheduler.startSingleTimer(new Fired("scheduled"), Duration.ofSeconds(1)));
+            case "forward" -> Effect().none().thenSend(KEY, "other", new Task("forwarded", order.replyTo()));
+            default -> recorded;
+        };
+    }
+
+    private Effect<String, Records> onTask(Task task) {
+        return switch (task.text()) {
+            case "throw" -> throw new IllegalStateException("Out of paper");
+            case "unhandled" -> Effect().unhandled();
+            case "too large" -> Effect().persist("x".repeat(70_000));
+            case "bad reply" ->
+                Effect().persist("bad reply").thenReply(task.replyTo(), after -> {
+                    throw new IllegalStateException("Out of ink");
+                });
+
+            default -> Effect().persist(task.text()).thenReply(task.replyTo(), after -> after);
+        };
+    }
+
+    @Override
+    protected EventHandler<Records, String> eventHandler() {
+        return (state, text) -> {
+            List<String> all = new ArrayList<>(state.all());
+            all.add(text);
+            return new Records(List.copyOf(all));
+        };
+    }
+
+    @Override
+    protected Timers<Command> timers(Records state) {
+        Timers<Command> none = Timers.none();
+        if (state.all().contains("cancel")) {
+            return none;
+        } else if (state.all().contains("at") && !state.all().contains("at fired")) {
+            return none.at("at", Instant.EPOCH.plusSeconds(1), new Fired("at"));
+        }
+        return state.all().contains("every") ? none.every("every", INTERVAL, new Fired("every")) : none;
+    }
+}

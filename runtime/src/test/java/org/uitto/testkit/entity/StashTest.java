@@ -1,0 +1,239 @@
+package org.uitto.testkit.entity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.testkit.entity.Office.KEY;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.testkit.entity.Office.Order;
+import org.uitto.testkit.entity.Office.Records;
+import org.uitto.testkit.entity.Office.Task;
+
+/** The commands of clients and timers in the stash of an entity, on simulated nodes. */
+@Tag("thorough")
+class StashTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /** Long enough for the removals from a stash to exceed an entry. */
+    private static final String ID = "o".repeat(200);
+
+    @SuppressWarnings("NullAway.Init") // Set by simulate.
+    private EntityRun run;
+
+    /** Runs {@code script} with a closed office. */
+    private void simulate(String settings, Runnable script) {
+        Consumer<EntityRun> closed = started -> {
+            run = started;
+            order("close");
+            script.run();
+        };
+        Office.kit(settings).replay("1", closed);
+    }
+
+    private Records order(String text) {
+        return run.await(run.entityRefFor(KEY, ID).<Records>ask(replyTo -> new Order(text, replyTo), TIMEOUT));
+    }
+
+    private CompletionStage<Records> task(String text) {
+        return run.entityRefFor(KEY, ID).ask(replyTo -> new Task(text, replyTo), TIMEOUT);
+    }
+
+    private void runFor(int seconds) {
+        run.runFor(Duration.ofSeconds(seconds));
+    }
+
+    private void restartAll() {
+        runFor(1);
+        run.cluster().nodes().forEach(run.cluster().faults()::crash);
+        run.settle();
+    }
+
+    private List<String> recordsAfterOpening() {
+        order("open");
+        runFor(1);
+        return order("get").sinceOpened();
+    }
+
+    private Throwable assertRejected(CompletionStage<?> reply, String reason) {
+        Throwable failure = Objects.requireNonNull(
+                assertThrows(CompletionException.class, () -> run.await(reply)).getCause());
+        assertInstanceOf(ReplicationException.Rejected.class, failure);
+        assertTrue(failure.toString().contains(reason), failure::toString);
+        return failure;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAskThatFailsAfterTheStashGetsItsError(boolean restarts) {
+        simulate("", () -> {
+            var failing = Stream.of("throw", "unhandled", "too large", "bad reply")
+                    .map(this::task)
+                    .toList();
+            task("last");
+            if (restarts) {
+                restartAll();
+            }
+
+            assertEquals(List.of("last"), recordsAfterOpening());
+
+            assertRejected(failing.get(0), "Out of paper");
+            assertRejected(failing.get(1), "unhandled");
+            assertRejected(failing.get(2), "bytes");
+            assertRejected(failing.get(3), "Out of ink");
+        });
+    }
+
+    @Test
+    void aStashedAskWithAReusedKeyGetsThatError() {
+        simulate("", () -> {
+            var keyed = run.entityRefFor(KEY, ID).withIdempotencyKey("key");
+            keyed.<Records>ask(replyTo -> new Task("first", replyTo), TIMEOUT);
+            var second = keyed.<Records>ask(replyTo -> new Task("second", replyTo), TIMEOUT);
+
+            assertEquals(List.of("first"), recordsAfterOpening());
+
+            assertInstanceOf(ReplicationException.IdempotencyKeyReused.class, assertRejected(second, "key"));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stop, stopped", "delete, deleted"})
+    void theAsksOfAStashOfAnySizeFailWhenItIsDropped(String action, String reason) {
+        simulate("", () -> {
+            var replies = Stream.generate(() -> {
+                        run.runFor(Duration.ofMillis(5));
+                        return task("stashed");
+                    })
+                    .limit(360)
+                    .toList();
+
+            if (action.equals("stop")) {
+                order("stop");
+            } else {
+                assertTrue(run.await(run.entityRefFor(KEY, ID).delete(TIMEOUT)));
+            }
+
+            replies.forEach(reply -> assertRejected(reply, reason));
+            assertEquals(List.of(), recordsAfterOpening());
+        });
+    }
+
+    @Test
+    void theAskInADurableMessageDoesNotFailBecauseTheMessageIsRetried() {
+        simulate("", () -> {
+            var other = run.entityRefFor(KEY, "other");
+            run.await(other.<Records>ask(replyTo -> new Order("close", replyTo), TIMEOUT));
+            var reply = run.entityRefFor(KEY, ID).<Records>ask(replyTo -> new Order("forward", replyTo), TIMEOUT);
+            runFor(1);
+
+            run.await(other.delete(TIMEOUT));
+
+            assertEquals(List.of("forwarded"), run.await(reply).all());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "look", "stop", "restart", "split"})
+    void aStashedOneTimeTimerIsHandledOnceWhenTheStashIsReleased(String meanwhile) {
+        simulate("", () -> {
+            order("at");
+            runFor(70);
+            switch (meanwhile) {
+                case "restart" -> restartAll();
+                case "split" -> run.await(run.split(KEY, 1));
+                default -> order(meanwhile);
+            }
+            runFor(5);
+
+            assertEquals(List.of("at fired"), recordsAfterOpening());
+            runFor(200);
+            assertEquals(List.of("at fired"), order("get").sinceOpened());
+        });
+    }
+
+    @Test
+    void aRejectedDeletionLeavesTheActivationAndItsStash() {
+        simulate("", () -> {
+            order("schedule");
+            runFor(2);
+
+            assertThrows(CompletionException.class, () -> order("delete too large"));
+
+            assertEquals(List.of("scheduled fired"), recordsAfterOpening());
+        });
+    }
+
+    @Test
+    void aStashedCommandThatTheLeaderCannotReadWaitsAndIsNotOvertaken() {
+        simulate("", () -> {
+            task("newer");
+            task("second");
+            runFor(1);
+            Office.isOutdated = true;
+            try {
+                restartAll();
+                assertEquals(List.of(), recordsAfterOpening());
+                assertRejected(task("third"), "Update this node");
+            } finally {
+                Office.isOutdated = false;
+            }
+
+            restartAll();
+
+            assertEquals(List.of("newer", "second"), order("get").sinceOpened());
+        });
+    }
+
+    @Test
+    void aStashedOneTimeTimerKeepsItsPlaceEvenInAFullStash() {
+        simulate("pekko.persistence.typed.stash-capacity = 1", () -> {
+            task("first");
+            order("at");
+            order("schedule");
+            runFor(20);
+
+            assertEquals(List.of("first", "at fired", "scheduled fired"), recordsAfterOpening());
+        });
+    }
+
+    @Test
+    void aStashedOneTimeTimerThatIsCancelledIsNotHandled() {
+        simulate("", () -> {
+            order("at");
+            runFor(5);
+            order("cancel");
+
+            assertEquals(List.of(), recordsAfterOpening());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachStashedFiringOfARepeatingTimerIsHandledOnce(boolean restarts) {
+        simulate("", () -> {
+            order("every");
+            run.runFor(Office.INTERVAL.plusSeconds(1));
+            task("between");
+            run.runFor(Office.INTERVAL);
+            if (restarts) {
+                restartAll();
+            }
+
+            assertEquals(List.of("every fired", "between", "every fired"), recordsAfterOpening());
+        });
+    }
+}

@@ -39,6 +39,9 @@ public final class ProgramSimulation {
     private static final int NODE_COUNT = 3;
     private static final Duration SETTLING_LIMIT = Duration.ofMinutes(3);
 
+    /** Longer than the planned faults. A backup may not succeed for as long as the network loses messages. */
+    private static final Duration FAULTS_DURATION = Duration.ofSeconds(15);
+
     /** The faults that lose no data, so that all events stay readable. */
     private static final Faults FAULTS = Faults.of(
             Faults.Kind.CRASH,
@@ -145,6 +148,7 @@ public final class ProgramSimulation {
                     .faults()
                     .forEach(fault ->
                             world.after(fault.atNanos(), () -> cluster.faults().inject(fault)));
+            world.after(FAULTS_DURATION, cluster.faults()::healAll);
         }
         if (program.has(Feature.FAILING_RECEIVER)) {
             long startMillis = random.between(0, 3_000);

@@ -198,8 +198,8 @@ final class HistoryChecker {
             checkRefusal(request);
         } else if (!positions.containsKey(request)) {
             require(!request.isConfirmed(), "A confirmed command has no effect", request);
-            // A stashed SEND may find the outbox full, and an actor's timer ends with its activation.
-            boolean mayFail = kind == Kind.SEND || kind == Kind.DEFER || request.sharesKey || mayDropStash(request);
+            // An actor's timer ends with its activation.
+            boolean mayFail = kind == Kind.DEFER || request.sharesKey || mayDropStash(request);
             require(mayFail || !request.hasTimedOut(), "An accepted command has no effect", request);
         }
     }
@@ -254,7 +254,7 @@ final class HistoryChecker {
         if (isStashFull || failure instanceof ReplicationException.Rejected) {
             return isStashFull || kind == Kind.FAIL || mayDropStash(request);
         }
-        boolean mayLoseReply = !program.isFailureFree() || kind == Kind.DEFER || mayDropStash(request);
+        boolean mayLoseReply = !program.isFailureFree() || kind == Kind.DEFER;
         return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
     }
 

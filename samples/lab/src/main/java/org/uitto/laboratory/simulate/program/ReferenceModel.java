@@ -1,11 +1,8 @@
 package org.uitto.laboratory.simulate.program;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Program.Style;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Entry;
@@ -30,9 +27,6 @@ final class ReferenceModel {
     private final String entityId;
     private final List<Long> items = new ArrayList<>();
 
-    /** The deadlines of the timers whose commands may still arrive, once each. */
-    private final Set<Long> alarmsToRing = new HashSet<>();
-
     private long sum;
     private long alarm;
     private long sequenceNr;
@@ -53,9 +47,9 @@ final class ReferenceModel {
         return isPaused && kind != Kind.GET && kind != Kind.RESUME;
     }
 
-    /** Returns whether the timer with this deadline may fire now. */
+    /** Returns whether the timer with this deadline may fire now. One that was replaced or removed does not, even if its command is in the stash. */
     boolean mayRing(long deadline) {
-        return alarmsToRing.contains(deadline);
+        return deadline == alarm;
     }
 
     /** Handles a command that {@link #persists}, and that is not stashed. */
@@ -77,11 +71,8 @@ final class ReferenceModel {
                 items.add(digest);
                 message = new Message(entityId, action.peer(), Kind.ACKNOWLEDGE, action.id(), 0);
             }
-            case SET_ALARM -> setAlarm(action.millis());
-            case RING -> {
-                alarmsToRing.remove(action.id());
-                alarm = alarm == action.id() ? 0 : alarm;
-            }
+            case SET_ALARM -> alarm = action.millis();
+            case RING -> alarm = 0;
             default -> {}
         }
         isPaused = kind == Kind.PAUSE;
@@ -105,19 +96,10 @@ final class ReferenceModel {
         return events;
     }
 
-    /** A timer that is replaced or removed does not fire, but its command may already be in the stash. */
-    private void setAlarm(long deadline) {
-        if (!program.has(Feature.STASH)) {
-            alarmsToRing.clear();
-        }
-        alarmsToRing.add(deadline);
-        alarm = deadline;
-    }
-
     /** Ends the entity's life. The next command finds the empty state, and its event has the number 1. */
     void delete() {
         items.clear();
-        setAlarm(0);
+        alarm = 0;
         sum = 0;
         sequenceNr = 0;
         isPaused = false;

@@ -150,7 +150,6 @@ public final class TestLog
         }
         return text.toString()
                 .replaceAll(
-                        "(?m)^\\s+at (org\\.junit|org\\.apache\\.maven|java\\.base/jdk\\.internal\\.reflect)\\..*\\R",
-                        "");
+                        "(?m)^\\s+at (\\S*/)?(org\\.junit|org\\.apache\\.maven|jdk\\.internal\\.reflect)\\..*\\R", "");
     }
 }

@@ -176,6 +176,7 @@ class MailboxTest {
         });
     }
 
+    @Tag("thorough")
     @Test
     void theCommandOfADurableTimerUsesTheMailbox() {
         simulate("", run -> {

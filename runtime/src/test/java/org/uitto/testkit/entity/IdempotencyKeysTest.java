@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Operations;
 import org.uitto.ReplicatedActor;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
@@ -40,9 +41,10 @@ import org.uitto.testkit.entity.Wallet.Pay;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Idempotency keys on simulated nodes. */
+@Tag(Seeds.TAG)
 class IdempotencyKeysTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final int SEEDS = Integer.getInteger("seeds", 4);
+    private static final int SEEDS = Integer.getInteger("seeds", Seeds.count(1, 4));
 
     private static CompletionStage<Long> add(IdempotentRef<Command> ref, long amount) {
         return ref.ask(replyTo -> new Add(amount, replyTo), TIMEOUT);

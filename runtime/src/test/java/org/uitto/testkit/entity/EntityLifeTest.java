@@ -1,5 +1,6 @@
 package org.uitto.testkit.entity;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -198,6 +199,18 @@ class EntityLifeTest {
                 assertUnchanged(run.await(report));
                 assertEquals(model.current, add(run, "anna"));
             }
+        });
+    }
+
+    @Test
+    void theLeaderKeepsNoNumberThatItsProtocolVersionCannotLog() {
+        Wallet.kit("uitto.raft.initial-protocol-version = 2").replay("1", run -> {
+            assertEquals(
+                    5L,
+                    run.await(run.entityRefFor(Wallet.KEY, "anna")
+                            .<Long>ask(replyTo -> new Wallet.Add(5, replyTo), TIMEOUT)));
+
+            assertDoesNotThrow(run::settle, "The replicas must have equal states");
         });
     }
 

@@ -185,15 +185,20 @@ final class EntityInvoker<Command> {
          */
         Decision<EntityEvent, EntityTable> record(Decision<AppliedEvent<Object>, Object> own, boolean updatesTimers) {
             List<EntityEvent> logged = new ArrayList<>(own.events().size());
-            for (AppliedEvent<Object> applied : own.events()) {
-                logged.add(toLogged(applied));
+            // A PersistentBehavior gets commands only in a group that has agreed on version 3.
+            boolean isNumbered = instance.runner().isPersistentBehavior() || hasThirdVersion.getAsBoolean();
+            List<AppliedEvent<Object>> stored = isNumbered
+                    ? own.events()
+                    : own.events().stream().map(AppliedEvent::withoutNumber).toList();
+            for (AppliedEvent<Object> applied : stored) {
+                logged.add(toLogged(applied, isNumbered));
             }
-            EntityTable after = logged.isEmpty() ? entities : events.record(entities, id, entity, own.events());
+            EntityTable after = logged.isEmpty() ? entities : events.record(entities, id, entity, stored);
             return own.withEvents(logged, after)
                     .andEvents(updatesTimers ? timerEvents(own) : List.of(), events::speculate);
         }
 
-        private EntityEvent toLogged(AppliedEvent<Object> applied) {
+        private EntityEvent toLogged(AppliedEvent<Object> applied, boolean isNumbered) {
             if (awaitsGroupCount) {
                 throw new IllegalStateException("The entities of " + key.name() + " are about to be spread over "
                         + groupCount.configured() + " groups. Retry the command through ClusterSharding.entityRefFor.");
@@ -202,8 +207,6 @@ final class EntityInvoker<Command> {
             roundTrips.require(
                     List.of(event.event()),
                     applied.state() == null ? null : instance.runner().toSnapshot(applied.state()));
-            // A PersistentBehavior gets commands only in a group that has agreed on version 3.
-            boolean isNumbered = instance.runner().isPersistentBehavior() || hasThirdVersion.getAsBoolean();
             return new Happened(id, isNumbered ? event : event.event());
         }
 

@@ -55,7 +55,13 @@ final class DelegatingSerializer extends ImmutableSerializer<Object> {
         int serializerId = input.readVarInt(true);
         String manifest = Objects.requireNonNullElse(input.readString(), "");
         byte[] bytes = input.readBytes(CollectionSizeCodec.readWithin(input, 1));
-        return deserialize(KryoCodec.of(kryo).bindings(), serializerId, manifest, bytes);
+        SerializerBindings bindings = KryoCodec.of(kryo).bindings();
+        Object value = deserialize(bindings, serializerId, manifest, bytes);
+        VersionListener listener = ((UittoKryo) kryo).readContext().versionListener();
+        if (listener != null) {
+            bindings.compareVersion(value, serializerId, manifest, listener);
+        }
+        return value;
     }
 
     /** Writes the canonical form of a serialized value. {@code input} is positioned after its class id. */

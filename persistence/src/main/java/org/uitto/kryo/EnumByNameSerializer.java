@@ -55,6 +55,8 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
                     type.getName() + " has no constant " + name + " on this node. If it was renamed,"
                             + " annotate it with @Formerly(\"" + name + "\"); if it was removed, put it back, or"
                             + " annotate the one that replaces it; if it is new, update this node.");
+        } else if (!constant.name().equals(name) && kryo instanceof UittoKryo own) {
+            own.readContext().reportOtherVersion(type);
         }
         return constant;
     }

@@ -10,6 +10,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.AbstractExtensionId;
@@ -19,6 +21,7 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -34,6 +37,7 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
 public final class KryoCodec implements Extension {
     private static final ExtensionId ID = new ExtensionId();
     private static final int CONTEXTS_PER_CORE = 4;
+    private static final int MAX_LOGGED_OMISSIONS = 1_000;
 
     private final ExtendedActorSystem system;
     private final KryoLimits limits;
@@ -47,6 +51,7 @@ public final class KryoCodec implements Extension {
     private final SerializationPurpose purpose;
     private final SchemaRegistry schemas;
     private final SerializerBindings bindings;
+    private final Set<Omission> loggedOmissions = ConcurrentHashMap.newKeySet();
 
     private KryoCodec(ExtendedActorSystem system) {
         Config config = system.settings().config().getConfig("uitto.kryo");
@@ -132,6 +137,21 @@ public final class KryoCodec implements Extension {
     /** Returns the serializers of payloads without a Kryo id. */
     public SerializerBindings bindings() {
         return bindings;
+    }
+
+    /** Returns the known versions of the application's classes. */
+    public ClassVersions versions() {
+        return schemas.versions();
+    }
+
+    /** Logs skipped data of a command, message or reply, once for each omission. */
+    public void logOmission(Omission omission) {
+        if (loggedOmissions.size() < MAX_LOGGED_OMISSIONS && loggedOmissions.add(omission)) {
+            LoggerFactory.getLogger(KryoCodec.class)
+                    .warn(
+                            "Skipping {}, which a newer version of the application has written and this node's classes cannot represent",
+                            omission.text());
+        }
     }
 
     /** Returns the limits of a message. */

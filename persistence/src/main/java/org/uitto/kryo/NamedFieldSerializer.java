@@ -66,7 +66,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
                 .map(CachedField::getField)
                 .filter(field -> !field.getType().isPrimitive() && !COMMON.contains(field.getType()))
                 .toArray(Field[]::new);
-        this.plans = new ReadPlanCache(type, schema, kryo.readContext(), table);
+        this.plans = new ReadPlanCache(type, schema, kryo.readContext(), kryo.schemas());
         this.module = type.cast(ScalaClasses.moduleOf(type));
         for (int i = 0; i < getFields().length; i++) {
             lazyFields.set(i, ScalaClasses.isLazyVal(getFields()[i].getField()));

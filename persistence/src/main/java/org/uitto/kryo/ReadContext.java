@@ -36,4 +36,16 @@ final class ReadContext {
             omissions.accept(omission);
         }
     }
+
+    /** Returns the listener, if it also wants to know of other versions. */
+    @Nullable
+    VersionListener versionListener() {
+        return omissions instanceof VersionListener listener ? listener : null;
+    }
+
+    void reportOtherVersion(Class<?> type) {
+        if (omissions instanceof VersionListener listener) {
+            listener.onOtherVersion(type.getName(), false);
+        }
+    }
 }

@@ -20,12 +20,30 @@ final class SchemaRegistry {
     private final Map<ClassSchema, ClassSchema> internedClasses = new ConcurrentHashMap<>();
     private final Map<ClassShapes, ClassShapes> interned = new ConcurrentHashMap<>();
 
+    private final ClassVersions versions = new ClassVersions(this);
+
     SchemaRegistry(RegistrationTable table) {
         this.table = table;
     }
 
     RegistrationTable table() {
         return table;
+    }
+
+    ClassVersions versions() {
+        return versions;
+    }
+
+    /** Returns the schema of the local class with this id, or null. */
+    @Nullable
+    ClassSchema local(int id) {
+        return local.get(id);
+    }
+
+    /** Returns the name of the class with this id, or the id if no class has it. */
+    String nameOf(int id) {
+        RegisteredType registered = table.byId(id);
+        return registered == null ? "class id " + id : registered.type().getName();
     }
 
     /** Returns the id of a class; 0 if it has none. */

@@ -6,6 +6,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
@@ -13,6 +15,7 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.StructuralChecksum;
@@ -27,6 +30,8 @@ import scala.Some;
  */
 @InternalApi
 public final class SerializerBindings {
+    private static final Pattern MANIFEST_VERSION = Pattern.compile("#(\\d{1,9})$");
+
     private final ExtendedActorSystem system;
     private final RegistrationTable table;
     private final boolean prefersBindings;
@@ -104,6 +109,21 @@ public final class SerializerBindings {
         return Objects.requireNonNull(
                 serialization().deserialize(bytes, serializerId, manifest).get(),
                 "The serializer's fromBinary returned null");
+    }
+
+    /** Notifies {@code listener} if this node would write a result of {@link #fromBinary} with another serializer or manifest. */
+    public void compareVersion(Object value, int serializerId, String manifest, VersionListener listener) {
+        Serializer serializer = delegateFor(value);
+        String own = serializer == null ? manifest : Serializers.manifestFor(serializer, value);
+        if (!own.equals(manifest) || (serializer != null && serializer.identifier() != serializerId)) {
+            listener.onOtherVersion(value.getClass().getName(), versionIn(manifest) > versionIn(own));
+        }
+    }
+
+    /** Pekko's Jackson serializers append the version of a migration to the class name. */
+    private static int versionIn(String manifest) {
+        Matcher version = MANIFEST_VERSION.matcher(manifest);
+        return version.find() ? Integer.parseInt(version.group(1)) : 1;
     }
 
     /** Returns a checksum of a value that {@link #fromBinary} has just returned. Unlike its bytes, it is the same for equal values. */

@@ -4,15 +4,15 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.io.GuardedInput;
-import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
  * A serialized value, with its class id and the schemas of the classes that wrote it. Unlike a {@link RestingValue}, it may have been written by
@@ -80,18 +80,20 @@ public final class StoredValue {
     }
 
     /**
-     * Deserializes the value with the classes of this process.
+     * Deserializes the value with the classes of this process, by the rules of {@code docs/guide/schema-evolution.md}.
      *
-     * @throws KryoSerializationException also if they would drop a part of it
+     * @param omissions receives the unknown fields, which are skipped; may be a {@link VersionListener}
+     * @throws KryoSerializationException if other classes are needed. The caller must then keep the value
      */
-    public Object value(KryoCodec codec) throws KryoSerializationException {
-        List<Omission> omissions = new ArrayList<>();
+    public Object value(KryoCodec codec, Consumer<Omission> omissions) throws KryoSerializationException {
+        codec.versions().requireMigrations(shapes);
         KryoContext context = codec.borrow();
-        Object value;
         try {
-            context.input.setBuffer(bytes);
-            context.kryo.readContext().begin(shapes.isEmpty() ? null : shapes, omissions::add);
-            value = context.kryo.readClassAndObject(context.input);
+            context.input.setBuffer(
+                    bytes.clone()); // Kryo changes a string's last byte while it reads, and other threads share the
+            // array.
+            context.kryo.readContext().begin(shapes.isEmpty() ? null : shapes, omissions);
+            return context.kryo.readClassAndObject(context.input);
         } catch (Throwable e) {
             throw new UnreadableBytesException(
                     "it cannot be deserialized: " + ApplicationExceptionPolicy.describe(e),
@@ -99,22 +101,71 @@ public final class StoredValue {
         } finally {
             codec.release(context);
         }
-        if (!omissions.isEmpty()) {
-            throw new UnreadableBytesException(
-                    "deserializing it would drop " + omissions.get(0).text(), null);
+    }
+
+    /** Deserializes a command or message. Unknown fields are skipped and logged, as when it arrives directly. */
+    public Object value(KryoCodec codec) throws KryoSerializationException {
+        return value(codec, codec::logOmission);
+    }
+
+    /** Returns the classes of which it holds another version, or its own class if it is unreadable. */
+    public List<String> otherVersions(KryoCodec codec) {
+        VersionDifferences differences = new VersionDifferences();
+        try {
+            value(codec, differences);
+            return differences.classNames();
+        } catch (KryoSerializationException e) {
+            return namesIn(differences, codec);
         }
-        return value;
+    }
+
+    /**
+     * Returns the value as this process writes it; null if that is the same, or might lose data.
+     *
+     * @param rewritten receives the classes whose old versions the result no longer has
+     * @param kept receives the classes whose other versions must stay
+     */
+    public @Nullable RestingValue rewrite(KryoCodec codec, Set<String> rewritten, Set<String> kept) {
+        VersionDifferences differences = new VersionDifferences();
+        RestingValue current;
+        try {
+            current = codec.rest(value(codec, differences));
+        } catch (KryoSerializationException e) {
+            kept.addAll(namesIn(differences, codec));
+            return null;
+        }
+        if (equals(of(current)) && shapes.equals(current.shapes())) {
+            return null;
+        }
+        // Another serializer does not report the fields that it skips, but its result is then shorter.
+        boolean hasHiddenChange = differences.classNames().isEmpty()
+                && !codec.versions().isDescribed(shapes)
+                && current.lengthBytes() != bytes.length;
+        if (differences.isLossy() || (hasHiddenChange && current.lengthBytes() < bytes.length)) {
+            kept.addAll(namesIn(differences, codec));
+            return null;
+        }
+        rewritten.addAll(hasHiddenChange ? List.of(className(codec)) : differences.classNames());
+        return current;
+    }
+
+    private List<String> namesIn(VersionDifferences differences, KryoCodec codec) {
+        return differences.classNames().isEmpty() ? List.of(className(codec)) : differences.classNames();
+    }
+
+    /** Returns the serialized size, without the schemas. */
+    public int lengthBytes() {
+        return bytes.length;
     }
 
     /** Returns the name of its class; the class id if that is not registered in this process, or the manifest of another serializer. */
     public String className(KryoCodec codec) {
-        Input input = new Input(bytes);
+        Input input = new Input(bytes.clone());
         int id = input.readVarInt(true) - 1;
         if (id == DelegatingSerializer.ID) {
             return DelegatingSerializer.skip(input);
         }
-        RegisteredType type = codec.schemas().table().byId(id);
-        return type == null ? "class id " + id : type.type().getName();
+        return codec.schemas().nameOf(id);
     }
 
     /**

@@ -57,6 +57,12 @@ public final class EntryMetadata {
     /** In a snapshot, from protocol version 3: the erased entities. */
     public static final int ERASURES = 24;
 
+    /** In a snapshot: the versions of the application's classes that have read older data. */
+    public static final int CLASS_VERSIONS = 25;
+
+    /** In a snapshot of the disk store: how far its records have been rewritten with the current classes. */
+    public static final int REWRITE_PROGRESS = 26;
+
     /** The empty metadata. */
     public static final EntryMetadata NONE = new EntryMetadata(new TreeMap<>());
 

@@ -17,6 +17,7 @@ import org.uitto.role.GroupStatus;
  * @param failedEntities the entities of the group that this replica cannot run; the replica itself stays healthy
  * @param memoryLimit which member has reached its memory limit, in words; empty if none has. A follower knows this only of
  *     its own node
+ * @param oldVersions the classes of which it stores an old version
  */
 public record ReplicaStatus(
         GroupStatus group,
@@ -25,8 +26,29 @@ public record ReplicaStatus(
         int sessionCount,
         String stateDigest,
         FailedEntities failedEntities,
-        Optional<String> memoryLimit)
+        Optional<String> memoryLimit,
+        OldVersions oldVersions)
         implements NoSerializationVerificationNeeded, DeadLetterSuppression {
+
+    /** Creates a status of a replica whose stored data has not been checked for old versions. */
+    public ReplicaStatus(
+            GroupStatus group,
+            long appliedIndex,
+            boolean snapshotUnderWay,
+            int sessionCount,
+            String stateDigest,
+            FailedEntities failedEntities,
+            Optional<String> memoryLimit) {
+        this(
+                group,
+                appliedIndex,
+                snapshotUnderWay,
+                sessionCount,
+                stateDigest,
+                failedEntities,
+                memoryLimit,
+                OldVersions.UNKNOWN);
+    }
     /** Creates a status of a replica below the memory limit. */
     public ReplicaStatus(
             GroupStatus group,
@@ -53,12 +75,13 @@ public record ReplicaStatus(
                 sessionCount,
                 stateDigest,
                 failedEntities,
-                memoryLimit);
+                memoryLimit,
+                oldVersions);
     }
 
     /** Returns a copy with the given state checksum. */
     public ReplicaStatus withDigest(String digest) {
         return new ReplicaStatus(
-                group, appliedIndex, snapshotUnderWay, sessionCount, digest, failedEntities, memoryLimit);
+                group, appliedIndex, snapshotUnderWay, sessionCount, digest, failedEntities, memoryLimit, oldVersions);
     }
 }

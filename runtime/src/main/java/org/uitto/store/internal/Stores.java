@@ -7,6 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -23,6 +24,7 @@ public final class Stores implements Extension {
     private final ActorSystem<?> system;
     private final boolean isDiskDefault;
     private final Map<String, Boolean> isDiskByType = new HashMap<>();
+    private final AtomicInteger pausingRewrites = new AtomicInteger();
     private volatile @Nullable StoreProvider provider;
 
     private Stores(ActorSystem<?> system) {
@@ -64,6 +66,11 @@ public final class Stores implements Extension {
         this.system = system;
         this.isDiskDefault = isOnDisk;
         this.provider = simulated;
+    }
+
+    /** Returns the number of stores that are waiting for their next step of rewriting old records. They share one rate. */
+    public AtomicInteger pausingRewrites() {
+        return pausingRewrites;
     }
 
     /** Returns the provider if it is in use. Does not block. */

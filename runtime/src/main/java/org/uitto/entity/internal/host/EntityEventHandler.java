@@ -22,6 +22,7 @@ import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.VersionListener;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.effect.Decision;
@@ -32,16 +33,21 @@ final class EntityEventHandler<Command> {
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
+    private final VersionListener versions;
     private final ActiveEntityCache<Command> active;
     private final EntityFailures<Command> failures;
 
-    EntityEventHandler(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> active) {
+    /** @param versions receives how the stored states and events that are read differ from the classes */
+    EntityEventHandler(
+            EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> active, VersionListener versions) {
+        this.versions = versions;
         this.key = key;
         this.codec = codec;
         this.active = active;
         this.failures = new EntityFailures<>(
                 key,
                 codec,
+                versions,
                 active,
                 (entities, record, event) -> applyToEntity(entities, key.sliceOf(event.entityId()), record, event));
     }
@@ -123,7 +129,7 @@ final class EntityEventHandler<Command> {
         } else if (DurableMailbox.isChangedBy(event)) {
             return entities.withMailboxAfter(event);
         } else if (RebuiltState.isIn(event)) {
-            EntityRecord rebuilt = RebuiltState.recordOf((Happened) event, codec);
+            EntityRecord rebuilt = RebuiltState.recordOf((Happened) event, codec, versions);
             EntityTable others = without(entities, slice, id, record);
             return rebuilt == null ? others : others.with(slice, id, null, rebuilt);
         }

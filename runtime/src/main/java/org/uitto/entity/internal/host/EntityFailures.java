@@ -20,6 +20,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.VersionListener;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
 
@@ -43,6 +44,7 @@ final class EntityFailures<Command> {
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
+    private final VersionListener versions;
     private final ActiveEntityCache<Command> cache;
     private final Applier applier;
 
@@ -51,7 +53,13 @@ final class EntityFailures<Command> {
 
     private int loggedCount;
 
-    EntityFailures(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> cache, Applier applier) {
+    EntityFailures(
+            EntityTypeKey<Command> key,
+            KryoCodec codec,
+            VersionListener versions,
+            ActiveEntityCache<Command> cache,
+            Applier applier) {
+        this.versions = versions;
         this.key = key;
         this.codec = codec;
         this.cache = cache;
@@ -229,7 +237,7 @@ final class EntityFailures<Command> {
     }
 
     private Object valueOf(Object retained) throws KryoSerializationException {
-        return retained instanceof StoredValue stored ? stored.value(codec) : retained;
+        return retained instanceof StoredValue stored ? stored.value(codec, versions) : retained;
     }
 
     private String className(Object retained) {

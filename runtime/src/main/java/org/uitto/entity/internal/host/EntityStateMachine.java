@@ -94,7 +94,8 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 definition.maxActiveCount);
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
         this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active));
-        this.events = new EntityEventHandler<>(key, codec, active);
+        this.events =
+                new EntityEventHandler<>(key, codec, active, store.versions().differences());
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(
                 context.system(), key, events, groupCount, context.clock(), context::hasThirdVersion);

@@ -12,6 +12,7 @@ import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.VersionListener;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /** Tells the {@link EntityStore} what the commands and events of a group read. */
@@ -35,11 +36,11 @@ record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system,
     }
 
     @Override
-    public BiFunction<EntityTable, String, EntityTable> newRecovery() {
+    public BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener listener) {
         KryoCodec codec = KryoCodec.get(system);
         var cache = new ActiveEntityCache<>(
                 system, definition.key, definition.behaviors, codec, MutableStateCopier.ofEntities(codec), 1);
-        return new EntityEventHandler<>(definition.key, codec, cache).failures()::recovered;
+        return new EntityEventHandler<>(definition.key, codec, cache, listener).failures()::recovered;
     }
 
     @Override

@@ -11,11 +11,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.VersionListener;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.StoreProvider;
@@ -46,6 +48,9 @@ final class DiskStore implements StoredRows.Source {
     final StoredEntityCodec codec;
     final ChangeWriter writer;
     final LoadedValues loaded;
+    final RecordRewriter rewriter;
+
+    private final RewriteScheduler rewrites;
     private final StateStore.Setup setup;
     private final StoreProvider provider;
     private final int maxTimerCount;
@@ -63,12 +68,21 @@ final class DiskStore implements StoredRows.Source {
     private int pendingWriteCount;
     private boolean isInUse;
 
-    DiskStore(EntityTypeKey<?> key, KryoCodec kryo, StateStore.Setup setup, Predicate<String> isActive) {
+    /** @param differences receives, on any thread, how the records that are read differ from the classes */
+    DiskStore(
+            EntityTypeKey<?> key,
+            ActorSystem<?> system,
+            StateStore.Setup setup,
+            Predicate<String> isActive,
+            VersionListener differences) {
+        KryoCodec kryo = KryoCodec.get(system);
         this.key = key;
         this.setup = setup;
         this.provider = setup.stores().provider();
         this.copy = new WorkingCopy(provider, setup.group());
-        this.codec = new StoredEntityCodec(kryo);
+        this.codec = new StoredEntityCodec(kryo, differences);
+        this.rewriter = new RecordRewriter(copy, codec, kryo, differences);
+        this.rewrites = new RewriteScheduler(this, system, setup);
         this.writer = new ChangeWriter(copy, codec);
         this.loaded = new LoadedValues(this, isActive);
         this.maxTimerCount = (int) Math.max(2, provider.maxChangeBytes() / CHANGE_BYTES_PER_TIMER);
@@ -153,6 +167,21 @@ final class DiskStore implements StoredRows.Source {
                 });
     }
 
+    /** Runs a task of the working copy, and after it {@code then} on the replica's thread. Thread-safe. */
+    void submit(Runnable task, Runnable then) {
+        var unused = copy.submit(() -> {
+                    task.run();
+                    return then;
+                })
+                .whenComplete((next, failure) -> {
+                    if (failure == null) {
+                        setup.replica().execute(next);
+                    } else {
+                        report(StoreException.of(failure));
+                    }
+                });
+    }
+
     private void report(StoreException failure) {
         setup.replica().execute(() -> {
             if (!copy.isClosed()) {
@@ -187,6 +216,7 @@ final class DiskStore implements StoredRows.Source {
         if (!isInUse) {
             isInUse = true;
             IN_USE.incrementAndGet();
+            rewrites.proceed();
         }
         EntityTable table = trim(committed);
         setChangeBytes(changeBytesOf(table));

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.VersionDifferences;
+import org.uitto.kryo.VersionListener;
 import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -30,13 +31,14 @@ public final class EntityStore implements StateStore<EntityTable> {
         boolean isActive(String entityId);
 
         /** Returns a function for another thread that tries to recover a failed entity. */
-        BiFunction<EntityTable, String, EntityTable> newRecovery();
+        BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener listener);
     }
 
     private final EntityTypeKey<?> key;
     private final StateMachineContext context;
     private final Host host;
     private final Set<DiskStore> stores = new LinkedHashSet<>();
+    private final VersionDifferences differences = new VersionDifferences();
 
     /** Null without a replica. */
     private @Nullable Setup setup;
@@ -66,7 +68,7 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     private DiskStore newStore() {
-        return new DiskStore(key, KryoCodec.get(context.system()), setup(), host::isActive);
+        return new DiskStore(key, context.system(), setup(), host::isActive, differences);
     }
 
     /** Returns {@code empty} in the store that this node uses. */
@@ -102,7 +104,7 @@ public final class EntityStore implements StateStore<EntityTable> {
             filled = store.copy.submit(() -> opener.fromCheckpoint(snapshot));
         }
         return filled.thenCompose(table -> store.copy.submit(() -> usesDisk
-                        ? opener.complete(table, host.newRecovery())
+                        ? opener.complete(table, host.newRecovery(differences))
                         : HeapCopier.copyOf(table, setup().roomCheck())))
                 .whenComplete((table, failure) -> {
                     if (failure != null || !usesDisk) {
@@ -203,7 +205,8 @@ public final class EntityStore implements StateStore<EntityTable> {
 
         return store.write(table, written -> {
             written.requireComplete();
-            return new Saved(CheckpointedEntities.of(table), folder, store.copy.checkpoint(folder));
+            return new Saved(
+                    CheckpointedEntities.of(table), folder, store.copy.checkpoint(folder), store.rewriter.progress());
         });
     }
 
@@ -215,6 +218,13 @@ public final class EntityStore implements StateStore<EntityTable> {
                         table,
                         written -> HeapCopier.sampleOf(
                                 table, number / EntityTypeKey.SLICES, Math.floorMod(number, EntityTypeKey.SLICES)));
+    }
+
+    @Override
+    public Versions versions() {
+        return current == null
+                ? new Versions(differences, false, Set.of())
+                : new Versions(differences, !current.rewriter.isComplete(), current.rewriter.classNames());
     }
 
     /** Records the entity of an event that the leader proposes. */

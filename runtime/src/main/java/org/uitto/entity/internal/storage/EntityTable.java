@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.Entities;
 import org.uitto.entity.EntityEvent;
@@ -14,9 +15,11 @@ import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.idempotency.KeyRows;
+import org.uitto.replicated.internal.machine.StoredValues;
 import org.uitto.store.internal.rows.Rows;
 import org.uitto.store.internal.rows.StoredRows;
 import scala.collection.immutable.TreeMap;
@@ -26,7 +29,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * The state of a group that hosts entities: all entities of a type, or those in a range of its slices. An immutable,
  * persistent data structure; an update shares all but a few nodes with the previous version.
  */
-public final class EntityTable extends Entities {
+public final class EntityTable extends Entities implements StoredValues {
     public static final EntityTable NONE = new EntityTable(
             HeapRecords.EMPTY,
             SortedCollections.<String, DurableMailbox>emptyMap(),
@@ -92,6 +95,12 @@ public final class EntityTable extends Entities {
         return range == null ? SliceRange.ALL : range;
     }
 
+    @Override
+    public Stream<StoredValue> stashedCommands() {
+        return mailboxes().values().stream().flatMap(mailbox -> mailbox.commands().values().stream());
+    }
+
+    @Override
     public Rows rows() {
         return rows;
     }

@@ -11,6 +11,9 @@ import org.uitto.store.internal.rows.RowKey;
 
 /** Fills a new {@link DiskStore}. Blocks, and runs as a task of a {@link WorkingCopy}. */
 final class StoreOpener {
+    /** The records of a small store are rewritten before it is used, so that its next snapshot has no old ones. */
+    private static final int INITIAL_REWRITE_STEPS = 20;
+
     private final DiskStore store;
 
     StoreOpener(DiskStore store) {
@@ -19,7 +22,9 @@ final class StoreOpener {
 
     EntityTable fromCheckpoint(StateStore.Saved snapshot) {
         store.copy.open(snapshot.folder(), snapshot.files());
-        return ((CheckpointedEntities) snapshot.value()).in(store);
+        EntityTable table = ((CheckpointedEntities) snapshot.value()).in(store);
+        store.rewriter.resume(snapshot.rewriteProgress());
+        return table;
     }
 
     /** Shares the files of the parent of a split, in a task of that one. */
@@ -28,7 +33,9 @@ final class StoreOpener {
         parent.writer.writeHandover(handover);
         store.copy.openCopyOf(parent.copy, folder);
         store.writer.clip(handover.rangeOrAll());
-        return CheckpointedEntities.of(handover).in(store);
+        EntityTable table = CheckpointedEntities.of(handover).in(store);
+        store.rewriter.resume(parent.rewriter.progress());
+        return table;
     }
 
     EntityTable fromHeap(EntityTable table) {
@@ -64,8 +71,11 @@ final class StoreOpener {
                 : part;
     }
 
-    /** Tries to recover each failed entity with {@code retry}, and loads the first timers. */
+    /** Tries to recover each failed entity with {@code retry}, starts to rewrite old records, and loads the first timers. */
     EntityTable complete(EntityTable opened, BiFunction<EntityTable, String, EntityTable> retry) {
+        for (int i = 0; i < INITIAL_REWRITE_STEPS; i++) {
+            store.rewriter.step();
+        }
         EntityTable table = opened;
         List<Row> page = failed(table, EntityKeys.FAILED.first(0));
         while (!page.isEmpty()) {

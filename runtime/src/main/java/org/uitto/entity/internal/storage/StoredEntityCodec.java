@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
@@ -13,6 +14,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.VersionListener;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.store.internal.StoreException;
 
@@ -21,7 +23,8 @@ import org.uitto.store.internal.StoreException;
  * for a state its sequence number, the length of its timers' array (varints) and that array, the number of its schemas (varint), and its bytes.
  * A failed entity is written as a table with only that entity.
  *
- * <p>Each snapshot has the list of schemas, so a state of older classes is converted when it is read. One thread encodes, and any decodes.
+ * <p>Each snapshot has the list of schemas, so a state of older classes is converted when it is read, until a {@link RecordRewriter} has replaced it.
+ * One thread encodes, and any decodes.
  */
 final class StoredEntityCodec {
     private static final int HAS_STATE = 1;
@@ -58,8 +61,18 @@ final class StoredEntityCodec {
     private final List<Schemas> byNumber = new CopyOnWriteArrayList<>();
     private final Map<ClassShapes, Schemas> byContent = new HashMap<>();
 
-    StoredEntityCodec(KryoCodec codec) {
+    private final VersionListener listener;
+    private volatile boolean isAllCurrent = true;
+
+    /** @param listener receives how the states that are decoded differ from the classes */
+    StoredEntityCodec(KryoCodec codec, VersionListener listener) {
         this.codec = codec;
+        this.listener = listener;
+    }
+
+    /** Sets whether no record has another version. Equal schemas do not show that, because some changes leave them the same. */
+    void setAllCurrent(boolean isCurrent) {
+        isAllCurrent = isCurrent;
     }
 
     List<ClassShapes> schemas() {
@@ -101,11 +114,8 @@ final class StoredEntityCodec {
             buffer.writeVarLong(record.sequenceNr(), true);
             buffer.writeVarInt(record.times().length, true);
             buffer.writeLongs(record.times(), 0, record.times().length);
-            buffer.writeVarInt(register(rest.shapes()), true);
         }
-        byte[] value = Arrays.copyOf(buffer.getBuffer(), buffer.position() + rest.lengthBytes());
-        rest.copyTo(value, buffer.position());
-        return value;
+        return form == HAS_FAILED ? joined(buffer, rest) : withState(buffer, rest);
     }
 
     /** Returns whether a value is that of an existing entity, and not only the import offset of a deleted one. */
@@ -125,9 +135,7 @@ final class StoredEntityCodec {
         try {
             Input input = new Input(value);
             int flags = input.readByte();
-            ImportOffset offset = (flags & IS_IMPORTED) == 0
-                    ? null
-                    : new ImportOffset(input.readString(), input.readVarLong(true), input.readBoolean());
+            ImportOffset offset = readImportOffset(flags, input);
             EntityRecord record = null;
             if ((flags & HAS_FAILED) != 0) {
                 record = ((EntityTable) codec.wake(restOf(input, ClassShapes.NONE))).find(0, id);
@@ -136,9 +144,64 @@ final class StoredEntityCodec {
             }
             return new StoredEntity(record, offset, value.length);
         } catch (KryoSerializationException | RuntimeException e) {
-            throw new StoreException(
-                    StoreException.Kind.CORRUPT, "The record of entity \"" + id + "\" is corrupt: " + e, e);
+            throw corrupt(id, e);
         }
+    }
+
+    private static StoreException corrupt(String id, Exception cause) {
+        return new StoreException(
+                StoreException.Kind.CORRUPT, "The record of entity \"" + id + "\" is corrupt: " + cause, cause);
+    }
+
+    private static @Nullable ImportOffset readImportOffset(int flags, Input input) {
+        return (flags & IS_IMPORTED) == 0
+                ? null
+                : new ImportOffset(input.readString(), input.readVarLong(true), input.readBoolean());
+    }
+
+    /**
+     * Returns a value with its state as this process writes it; null if that is the same, or might lose data.
+     *
+     * @param rewritten receives the classes whose old versions the result no longer has
+     * @param kept receives the classes whose other versions remain
+     */
+    byte @Nullable [] rewrite(String id, byte[] value, Set<String> rewritten, Set<String> kept) {
+        Input input = new Input(value);
+        int headerBytes;
+        StoredValue stored;
+        try {
+            int flags = input.readByte();
+            if ((flags & HAS_STATE) == 0) {
+                return null;
+            }
+            readImportOffset(flags, input);
+            input.readVarLong(true);
+            input.readLongs(input.readVarInt(true));
+            headerBytes = input.position();
+            ClassShapes writtenAs = byNumber.get(input.readVarInt(true)).writtenAs;
+            stored = StoredValue.ofRemaining(input, writtenAs);
+        } catch (RuntimeException e) {
+            throw corrupt(id, e);
+        }
+        RestingValue state = stored.rewrite(codec, rewritten, kept);
+        if (state == null) {
+            return null;
+        }
+        Output header = new Output(headerBytes + Integer.BYTES + 1);
+        header.writeBytes(value, 0, headerBytes);
+        return withState(header, state);
+    }
+
+    /** Returns the bytes of {@code header}, followed by the number of the state's schemas and its bytes. */
+    private byte[] withState(Output header, RestingValue state) {
+        header.writeVarInt(register(state.shapes()), true);
+        return joined(header, state);
+    }
+
+    private static byte[] joined(Output header, RestingValue rest) {
+        byte[] value = Arrays.copyOf(header.getBuffer(), header.position() + rest.lengthBytes());
+        rest.copyTo(value, header.position());
+        return value;
     }
 
     private EntityRecord readState(String id, Input input, boolean converts) {
@@ -146,12 +209,12 @@ final class StoredEntityCodec {
         long[] times = input.readLongs(input.readVarInt(true));
         Schemas schemas = byNumber.get(input.readVarInt(true));
         ClassShapes current = schemas.current;
-        if (current != null && !converts) {
+        if (current != null && isAllCurrent && !converts) {
             return EntityRecord.of(restOf(input, current), times, sequenceNr);
         }
         StoredValue stored = StoredValue.ofRemaining(input, schemas.writtenAs);
         try {
-            RestingValue converted = codec.rest(stored.value(codec));
+            RestingValue converted = codec.rest(stored.value(codec, listener));
             if (current == null && converted.shapes().equals(schemas.writtenAs)) {
                 schemas.current = converted.shapes();
             }

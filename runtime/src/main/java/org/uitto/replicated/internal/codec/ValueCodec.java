@@ -10,10 +10,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -31,6 +29,7 @@ import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.ClassVersions;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.LargeObjects;
@@ -39,6 +38,8 @@ import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.ShapeReader;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.UnreadableBytesException;
+import org.uitto.kryo.VersionDifferences;
+import org.uitto.kryo.VersionListener;
 import org.uitto.kryo.internal.CanonicalForm;
 
 /**
@@ -56,6 +57,7 @@ public final class ValueCodec {
     private final ActorSystem<?> system;
     private final Serialization serialization;
     private final SerializerBindings bindings;
+    private final ClassVersions versions;
     private final KryoSerializer kryo;
     private final LargeObjects largeObjects;
     private final StringCache manifests = new StringCache();
@@ -64,7 +66,7 @@ public final class ValueCodec {
     private final ShapeReader schemaReader;
     private final Logger log;
     private final Address address;
-    private final Set<Omission> loggedOmissions = new HashSet<>();
+
     private final Consumer<Omission> omissionLogger = this::logOmission;
     private ClassShapes appended = ClassShapes.NONE;
     private @Nullable RoundTripCheck replies;
@@ -74,6 +76,7 @@ public final class ValueCodec {
         this.serialization = SerializationExtension.get(system);
         this.kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
         this.bindings = KryoCodec.get(system).bindings();
+        this.versions = KryoCodec.get(system).versions();
         this.largeObjects = LargeObjects.of(system);
         this.schemaReader = kryo.shapeReader();
         this.log = system.log();
@@ -211,9 +214,7 @@ public final class ValueCodec {
             throw new UncheckedIOException(e);
         }
         try {
-            return serialization
-                    .deserialize(whole, writer.serializerId(), writer.manifest())
-                    .get();
+            return deserialized(writer.serializerId(), writer.manifest(), whole, omissions);
         } catch (Throwable e) {
             throw unreadable(writer.serializerId(), writer.manifest(), ApplicationExceptionPolicy.contain(e));
         }
@@ -384,7 +385,38 @@ public final class ValueCodec {
     /** Reads the single value that {@link #write} has written to {@code bytes}. */
     public Object readSingle(ByteString bytes) throws CodecException {
         Input input = new Input(bytes.toArrayUnsafe());
-        return read(input, schemasAfter(input, 1), omissionLogger);
+        ClassShapes writtenAs = schemasAfter(input, 1);
+        try {
+            versions.requireMigrations(writtenAs);
+        } catch (UnreadableBytesException e) {
+            throw new CodecException("A stored value cannot be read: " + e.getMessage(), e);
+        }
+        return read(input, writtenAs, omissionLogger);
+    }
+
+    /** Returns the classes of which a stored reply holds another version, whether or not this node can read it. */
+    public List<String> otherVersions(byte[] reply) {
+        try {
+            Input input = new Input(
+                    reply.clone()); // Kryo changes a string's last byte while it reads, and other threads share the
+            // array.
+            return otherVersions(input, schemasAfter(input, 1));
+        } catch (CodecException e) {
+            return List.of(); // It holds no value.
+        }
+    }
+
+    /** Reads the next value, and returns the classes of which it holds another version, or what this node lacks to read it. */
+    public List<String> otherVersions(Input input, ClassShapes writtenAs) throws CodecException {
+        int end = positionAfter(input, 1);
+        VersionDifferences differences = new VersionDifferences();
+        try {
+            read(input, writtenAs, differences);
+        } catch (CodecException e) {
+            e.unknown().ifPresent(omission -> differences.onOtherVersion(omission.text(), false));
+        }
+        input.setPosition(end);
+        return differences.classNames();
     }
 
     /** Returns {@code bytes}, a single value from {@link #write}, with {@code more} added to its schemas. */
@@ -461,11 +493,7 @@ public final class ValueCodec {
 
     /** Logs skipped data, once for each omission. */
     public void logOmission(Omission omission) {
-        if (loggedOmissions.add(omission)) {
-            log.info(
-                    "Skipping {}, which a newer version of the application has written and this node's classes cannot represent",
-                    omission.text());
-        }
+        KryoCodec.get(system).logOmission(omission);
     }
 
     /** Returns whether this node's classes can now represent data that was skipped earlier. */
@@ -494,7 +522,11 @@ public final class ValueCodec {
             return serializerId == kryo.identifier()
                     ? kryo.fromBinary(
                             input.getBuffer(), start, length, manifest == null ? "" : manifest, writtenAs, omissions)
-                    : deserialized(serializerId, manifest == null ? "" : manifest, input.getBuffer(), start, length);
+                    : deserialized(
+                            serializerId,
+                            manifest == null ? "" : manifest,
+                            Arrays.copyOfRange(input.getBuffer(), start, start + length),
+                            omissions);
         } catch (Throwable e) {
             throw unreadable(serializerId, manifest, ApplicationExceptionPolicy.contain(e));
         }
@@ -541,9 +573,11 @@ public final class ValueCodec {
         return length;
     }
 
-    private Object deserialized(int serializerId, String manifest, byte[] array, int offset, int length) {
-        return serialization
-                .deserialize(Arrays.copyOfRange(array, offset, offset + length), serializerId, manifest)
-                .get();
+    private Object deserialized(int serializerId, String manifest, byte[] bytes, Consumer<Omission> omissions) {
+        Object value = serialization.deserialize(bytes, serializerId, manifest).get();
+        if (value != null && omissions instanceof VersionListener listener) {
+            bindings.compareVersion(value, serializerId, manifest, listener);
+        }
+        return value;
     }
 }

@@ -10,7 +10,7 @@ import org.uitto.kryo.RestingValue;
 import org.uitto.store.internal.rows.Rows;
 
 /** The state of a single actor that has rows. Without rows, its state is the application's own. */
-public record ActorWithRows(@Nullable Object state, Rows rows) implements KryoSerializable {
+public record ActorWithRows(@Nullable Object state, Rows rows) implements KryoSerializable, StoredValues {
     /** Returns the application's part of any state. */
     @SuppressWarnings("NullAway") // A state may be null before the first event.
     public static Object unwrap(Object state) {

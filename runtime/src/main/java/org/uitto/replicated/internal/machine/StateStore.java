@@ -1,9 +1,11 @@
 package org.uitto.replicated.internal.machine;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.uitto.kryo.VersionDifferences;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.StoreFile;
 import org.uitto.store.internal.Stores;
@@ -29,8 +31,16 @@ public interface StateStore<State> {
             Consumer<StoreException> onFailure,
             Runnable roomCheck) {}
 
-    /** The value of a snapshot, and the files in its folder. It has none if the value is the whole state. */
-    record Saved(Object value, String folder, List<StoreFile> files) {
+    /** The value of a snapshot, and the files in its folder. It has none if the value is the whole state.
+     *
+     * @param rewriteProgress how far the records in the files have been rewritten; empty if that is unknown
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Saved(Object value, String folder, List<StoreFile> files, byte[] rewriteProgress) {
+        public Saved(Object value, String folder, List<StoreFile> files) {
+            this(value, folder, files, new byte[0]);
+        }
+
         public static Saved of(Object value) {
             return new Saved(value, "", List.of());
         }
@@ -38,6 +48,18 @@ public interface StateStore<State> {
 
     /** Some or all slices of a state, on the heap. */
     record Sample<State>(State state, boolean isComplete) {}
+
+    /**
+     * What the store knows of other versions of the application's classes.
+     *
+     * @param differences collects, until the replica drains it, how the states that were read or rewritten differ from the classes
+     * @param isRewriting whether some records on disk have not been checked yet
+     * @param onDisk the classes of which records on disk are known to have other versions
+     */
+    record Versions(VersionDifferences differences, boolean isRewriting, Set<String> onDisk) {
+        /** For a state machine without a store. */
+        public static final Versions NONE = new Versions(new VersionDifferences(), false, Set.of());
+    }
 
     /** Precedes all other calls, including those of the state machine. */
     void start(Setup setup);
@@ -62,6 +84,8 @@ public interface StateStore<State> {
 
     /** Returns whether commands or events can be handled in this step of the replica without reading from disk. */
     boolean isLoaded(State state, List<?> commandsOrEvents);
+
+    Versions versions();
 
     void close();
 

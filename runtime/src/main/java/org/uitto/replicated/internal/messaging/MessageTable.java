@@ -13,6 +13,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
 import org.uitto.replicated.internal.machine.RowHost.Slices;
 import org.uitto.replicated.internal.machine.RowsChanged;
@@ -289,5 +291,13 @@ public final class MessageTable {
         child.lastAccepted = parent.lastAccepted;
         child.writeCounters();
         return child.toEvent().applyTo(parent.toEvent().applyTo(rows));
+    }
+
+    /** Returns the payloads of the messages in the outbox, the inbox and the stashes. The stream is lazy. */
+    public static Stream<StoredValue> payloadsIn(Rows rows, KryoCodec codec) {
+        return Stream.concat(rows.all(OUTBOX), Stream.concat(rows.all(INBOX), rows.all(STASHED)))
+                .map(row -> Message.ofBytes(row.value()).payload())
+                .filter(payload -> payload.length > 0) // Otherwise only the stash has it.
+                .map(StoredValue.reader(codec));
     }
 }

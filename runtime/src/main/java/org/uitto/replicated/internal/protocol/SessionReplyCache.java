@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.protocol;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -178,5 +179,14 @@ public final class SessionReplyCache {
             window.put(number, input.readBytes(input.readVarInt(true)));
         }
         return window;
+    }
+
+    /** Adds the stored replies that hold a value to {@code all}. */
+    public void addValuesTo(List<byte[]> all) {
+        for (long n = firstNumber; n < endNumber; n++) {
+            if (contains(n) && reply(n).length > EVICTED.length) {
+                all.add(reply(n));
+            }
+        }
     }
 }

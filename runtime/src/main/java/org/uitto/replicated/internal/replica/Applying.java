@@ -75,6 +75,14 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         }
         resumeReads();
         replica.signals.applied(last);
+        replica.statuses.onStateChanged();
+    }
+
+    @Override
+    Behavior<ReplicaInput> afterTask() {
+        super.afterTask();
+        replica.statuses.onStateChanged();
+        return this;
     }
 
     /**

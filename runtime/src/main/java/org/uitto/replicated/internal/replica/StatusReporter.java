@@ -25,6 +25,7 @@ final class StatusReporter<Event, State> {
     private final StateRepair repair;
     private final OldVersionLeaderStepDown outdatedLeader;
     private final GroupMemoryLimit memory;
+    private final OldVersionTracker versions;
     private final List<GetReplicaStatus> pending = new ArrayList<>();
 
     /** @param requestRaftStatus requests Raft's status, which arrives at {@link #onRaftStatus} */
@@ -43,6 +44,13 @@ final class StatusReporter<Event, State> {
         this.repair = repair;
         this.outdatedLeader = outdatedLeader;
         this.memory = memory;
+        this.versions = new OldVersionTracker(context, applied, snapshots);
+        applied.observeVersions(versions);
+    }
+
+    /** Called after entries were applied, or a task of the store has ended. */
+    void onStateChanged() {
+        versions.proceed();
     }
 
     /** Replies to {@code request} once Raft's status has arrived. */
@@ -92,7 +100,8 @@ final class StatusReporter<Event, State> {
                 applied.sessions().count(),
                 skipped.isEmpty() ? digest : "",
                 applied.failedEntities(),
-                memory.reached());
+                memory.reached(),
+                versions.status(group.log().snapshot()));
     }
 
     /** Computes the checksum in the background, like a snapshot. */

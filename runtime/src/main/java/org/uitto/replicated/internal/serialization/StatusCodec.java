@@ -12,6 +12,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.Configuration;
@@ -20,6 +21,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.LogLayout;
 import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
 import org.uitto.replicated.internal.compatibility.StatusText;
@@ -40,6 +42,12 @@ final class StatusCodec {
     private static final int MEMORY_LIMIT = 3;
     private static final int FAILED_COUNT = 4;
     private static final int FAILED_ENTITY = 5;
+    private static final int VERSIONS_CHECKED = 20;
+    private static final int OLD_VERSION = 21;
+
+    // The tags of an old version.
+    private static final int CLASS_NAME = 1;
+    private static final int PLACE = 2;
     private static final int AGREED_VERSION = 6;
 
     // The tags of a failed entity.
@@ -74,7 +82,8 @@ final class StatusCodec {
     static ReplicaStatus read(Input input, KryoLimits limits) {
         GroupStatus group = readGroup(input, limits);
         String text = TEXT.optional().read(input).orElse("");
-        return StatusText.decode(readReplica(input, group, FailedEntities.NONE, Optional.empty()), text);
+        return StatusText.decode(
+                readReplica(input, group, FailedEntities.NONE, Optional.empty(), OldVersions.UNKNOWN), text);
     }
 
     static void writeTagged(Output output, KryoLimits limits, ReplicaStatus status) {
@@ -94,6 +103,14 @@ final class StatusCodec {
         int agreed = status.group().configuration().version();
         if (PaddedNumber.isFull(status.group().configurationIndex(), agreed)) {
             fields.addNumber(AGREED_VERSION, agreed);
+        }
+        fields.addFlag(VERSIONS_CHECKED, status.oldVersions().isComplete());
+        for (OldVersions.Use use : status.oldVersions().found()) {
+            fields.addNested(
+                    OLD_VERSION,
+                    new TaggedFields()
+                            .addText(CLASS_NAME, use.className())
+                            .addText(PLACE, use.place().name()));
         }
         writeGroup(output, limits, status.group());
         fields.write(output);
@@ -118,7 +135,19 @@ final class StatusCodec {
                         .map(trouble -> group.withTrouble(trouble, fields.flag(NAME_CONFLICT)))
                         .orElse(group),
                 new FailedEntities(fields.number(FAILED_COUNT).orElse(0L).intValue(), named),
-                fields.text(MEMORY_LIMIT));
+                fields.text(MEMORY_LIMIT),
+                oldVersionsIn(fields));
+    }
+
+    /** A place that a later release has added makes the result incomplete. */
+    private static OldVersions oldVersionsIn(TaggedFields fields) {
+        List<TaggedFields> all = fields.nested(OLD_VERSION);
+        List<OldVersions.Use> known = all.stream()
+                .flatMap(each -> Stream.of(OldVersions.Place.values())
+                        .filter(place -> each.text(PLACE).equals(Optional.of(place.name())))
+                        .map(place -> new OldVersions.Use(each.text(CLASS_NAME).orElse(""), place)))
+                .toList();
+        return new OldVersions(fields.flag(VERSIONS_CHECKED) && known.size() == all.size(), known);
     }
 
     private static GroupStatus withAgreedVersion(GroupStatus group, int version) {
@@ -149,7 +178,11 @@ final class StatusCodec {
     }
 
     private static ReplicaStatus readReplica(
-            Input input, GroupStatus group, FailedEntities failed, Optional<String> memoryLimit) {
+            Input input,
+            GroupStatus group,
+            FailedEntities failed,
+            Optional<String> memoryLimit,
+            OldVersions oldVersions) {
         return new ReplicaStatus(
                 group,
                 input.readVarLong(true),
@@ -157,7 +190,8 @@ final class StatusCodec {
                 input.readVarInt(true),
                 LogLayout.text(input),
                 failed,
-                memoryLimit);
+                memoryLimit,
+                oldVersions);
     }
 
     private static void writeGroup(Output output, KryoLimits limits, GroupStatus group) {

@@ -4,8 +4,10 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +104,13 @@ public final class Sessions {
         return known == null || !known.replies.contains(number)
                 ? Optional.empty()
                 : Optional.of(known.replies.reply(number));
+    }
+
+    /** Returns the serialized replies of all sessions. */
+    public List<byte[]> replies() {
+        List<byte[]> all = new ArrayList<>();
+        byId.values().forEach(session -> session.replies.addValuesTo(all));
+        return all;
     }
 
     /** Opens the session of the entry at {@code index}. */

@@ -90,6 +90,30 @@ public final class CommittedState<Event, State> {
         noOpObserver = observer;
     }
 
+    public void observeVersions(VersionObserver observer) {
+        reader.versions = observer;
+    }
+
+    /** Returns what the store knows of other versions, and records the data that it has skipped since the last call. */
+    public StateStore.Versions storeVersions() {
+        StateStore<State> store = machine.store();
+        if (store == null) {
+            return StateStore.Versions.NONE;
+        }
+        StateStore.Versions versions = store.versions();
+        versions.differences().drainTo(reader.stateListener);
+        return versions;
+    }
+
+    public ValueCodec codec() {
+        return codec;
+    }
+
+    /** Returns the last index of the log at startup. */
+    public long replayEnd() {
+        return reader.replayEndsAtIndex;
+    }
+
     /** Sets the check that runs while the data from the disk or a leader's snapshot is loaded. It throws if the heap is exhausted. */
     public void checkRoomWith(Runnable check) {
         roomCheck = check;
@@ -368,7 +392,7 @@ public final class CommittedState<Event, State> {
         restoreHeader(position, snapshot);
         state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
         try {
-            state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), reader.partSkipper));
+            state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), reader.stateListener));
         } catch (CodecException e) {
             reader.skip(Extent.STATE, reader.unknownIn(e, index));
         }
@@ -377,7 +401,7 @@ public final class CommittedState<Event, State> {
     /** Like {@link #restore(LogPosition, SnapshotBytes)}, after the store has opened the snapshot. */
     public void restore(LogPosition position, OpenedSnapshot snapshot) throws CodecException {
         restoreHeader(position, snapshot.header);
-        snapshot.omissions.forEach(reader.partSkipper);
+        snapshot.differences.drainTo(reader.stateListener);
         state = machine.restore(snapshot.state);
     }
 
@@ -397,6 +421,7 @@ public final class CommittedState<Event, State> {
         earlierSchemas.restore(metadata.get(EntryMetadata.EARLIER_LOG_SCHEMAS), schemas, codec);
         reader.skipped = new UnknownDataTracker();
         index = position.index();
+        reader.versions.onRestoring(index);
         for (Omission omission : UnknownDataTracker.omissions(
                 metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
             Extent missing = omission.part().isEmpty()

@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
+import org.uitto.kryo.VersionListener;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
@@ -32,7 +34,9 @@ final class LogEventReader<Event, State> {
     private static final byte[] NO_BYTES = {};
 
     final ValueCodec codec;
-    final Consumer<Omission> partSkipper = this::skipPart;
+    final VersionListener stateListener =
+            listener((className, isNewer) -> this.versions.onOtherStateVersion(className, isNewer));
+    VersionObserver versions = new VersionObserver() {};
     UnknownDataTracker skipped = new UnknownDataTracker();
 
     /** The last index of the log at startup. Entries up to it may have been written with other versions of the classes. */
@@ -45,6 +49,9 @@ final class LogEventReader<Event, State> {
     private final EntityAddressing entities;
     private final Consumer<Omission> omissionListener;
     private final Input entry = new Input();
+    private final VersionListener eventListener =
+            listener((className, isNewer) -> versions.onOtherEventVersion(className, isNewer, this.eventIndex));
+    private long eventIndex;
 
     /** An event that is deserialized ahead of its turn, and the position after it in its entry. */
     private record Decoded<Event>(Optional<Event> event, int endPosition) {}
@@ -98,8 +105,9 @@ final class LogEventReader<Event, State> {
     @SuppressWarnings("unchecked")
     private Optional<Event> decode(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
         int start = entry.position();
+        eventIndex = atIndex;
         try {
-            return Optional.of((Event) codec.read(entry, writtenAs.schemas(), partSkipper));
+            return Optional.of((Event) codec.read(entry, writtenAs.schemas(), eventListener));
         } catch (CodecException e) {
             // A class that a running leader knows indicates a rolling update: then this node should not lead.
             boolean isFromNewerLeader = e.unknown().isPresent() && atIndex > replayEndsAtIndex;
@@ -137,8 +145,18 @@ final class LogEventReader<Event, State> {
         return unknown.orElseThrow(() -> failure);
     }
 
-    private void skipPart(Omission omission) {
-        skip(Extent.PARTS, omission);
+    private VersionListener listener(BiConsumer<String, Boolean> otherVersions) {
+        return new VersionListener() {
+            @Override
+            public void accept(Omission omission) {
+                skip(Extent.PARTS, omission);
+            }
+
+            @Override
+            public void onOtherVersion(String className, boolean isNewer) {
+                otherVersions.accept(className, isNewer);
+            }
+        };
     }
 
     void skip(Extent extent, Omission omission) {

@@ -1,11 +1,10 @@
 package org.uitto.replicated.internal.state;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.VersionDifferences;
+import org.uitto.log.EntryMetadata;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -17,13 +16,14 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
 public final class OpenedSnapshot {
     final SnapshotCodec.Opened header;
     final Object state;
-    final List<Omission> omissions;
+    final VersionDifferences differences;
     private final boolean isConverted;
 
-    private OpenedSnapshot(SnapshotCodec.Opened header, Object state, List<Omission> omissions, boolean isConverted) {
+    private OpenedSnapshot(
+            SnapshotCodec.Opened header, Object state, VersionDifferences differences, boolean isConverted) {
         this.header = header;
         this.state = state;
-        this.omissions = omissions;
+        this.differences = differences;
         this.isConverted = isConverted;
     }
 
@@ -41,13 +41,18 @@ public final class OpenedSnapshot {
             if (manifest.isEmpty() && !store.usesDisk()) {
                 return null;
             }
-            List<Omission> omissions = new ArrayList<>();
-            Object value = layout.readState(header.beforeEachRead(roomCheck), omissions::add);
+            VersionDifferences differences = new VersionDifferences();
+            Object value = layout.readState(header.beforeEachRead(roomCheck), differences);
             boolean isConverted = manifest.isPresent() != store.usesDisk();
-            return store.open(manifest.map(
-                                    files -> new StateStore.Saved(value, folders.path(files.folder()), files.files()))
+            return store.open(manifest.map(files -> new StateStore.Saved(
+                                    value,
+                                    folders.path(files.folder()),
+                                    files.files(),
+                                    header.metadata()
+                                            .get(EntryMetadata.REWRITE_PROGRESS)
+                                            .orElse(new byte[0])))
                             .orElse(StateStore.Saved.of(value)))
-                    .thenApply(state -> new OpenedSnapshot(header, state, omissions, isConverted))
+                    .thenApply(state -> new OpenedSnapshot(header, state, differences, isConverted))
                     .toCompletableFuture();
         } catch (CodecException e) {
             return e.unknown().isPresent() || e.isRefusal() ? null : CompletableFuture.failedFuture(e);

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.ClassVersions;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.log.EntryMetadata;
@@ -44,14 +46,14 @@ final class SnapshotCodec {
     /** The content of a snapshot. It never changes, so another thread can write it. */
     @SuppressWarnings("ArrayRecordComponent")
     // Never compared.
-    record Content(byte[] sessions, Object state, Optional<SnapshotManifest> manifest) {
+    record Content(byte[] sessions, Object state, Optional<SnapshotManifest> manifest, byte[] rewriteProgress) {
         Content(byte[] sessions, Object state) {
-            this(sessions, state, Optional.empty());
+            this(sessions, state, Optional.empty(), new byte[0]);
         }
 
         /** Returns the content of a snapshot that owns files, which needs protocol version 4. They must be durable. */
-        Content withManifest(SnapshotManifest files) {
-            return new Content(sessions, state, Optional.of(files));
+        Content withManifest(SnapshotManifest files, byte[] progress) {
+            return new Content(sessions, state, Optional.of(files), progress);
         }
     }
 
@@ -67,7 +69,9 @@ final class SnapshotCodec {
         draft.leaveRoom(headerBytes);
         ClassShapes schemas = codec.writeChunked(content.state(), isOfAnySize, draft::add);
         long stateBytes = draft.lengthBytes() - headerBytes;
-        draft.add(ByteString.fromArrayUnsafe(metadata.apply(schemas).toBytes()));
+        EntryMetadata all = with(metadata.apply(schemas), EntryMetadata.REWRITE_PROGRESS, content.rewriteProgress());
+        draft.add(ByteString.fromArrayUnsafe(
+                with(all, EntryMetadata.CLASS_VERSIONS, versions().toBytes()).toBytes()));
         if (stateBytes > Integer.MAX_VALUE) {
             draft.add(ByteString.fromArrayUnsafe(
                     ByteBuffer.allocate(Long.BYTES).putLong(stateBytes).array()));
@@ -83,6 +87,14 @@ final class SnapshotCodec {
         SnapshotChecksum sum = new SnapshotChecksum();
         CanonicalForm.of(() -> codec.writeChunked(content.state(), true, chunk -> sum.add(chunk.getByteBuffers())));
         return String.format(Locale.ROOT, "%08x", sum.checksumWithPrefix(header(content, sum.lengthBytes())));
+    }
+
+    private static EntryMetadata with(EntryMetadata metadata, int tag, byte[] content) {
+        return content.length == 0 ? metadata : metadata.with(tag, content);
+    }
+
+    private ClassVersions versions() {
+        return KryoCodec.get(codec.system()).versions();
     }
 
     private byte[] header(Content content, long stateBytes) throws CodecException {
@@ -177,6 +189,7 @@ final class SnapshotCodec {
      * @throws UncheckedIOException if the disk fails
      */
     Object readState(Opened opened, Consumer<Omission> omissions) throws CodecException {
+        opened.metadata().get(EntryMetadata.CLASS_VERSIONS).ifPresent(versions()::restore);
         byte[] schemas = opened.metadata().get(EntryMetadata.CLASS_SCHEMAS).orElse(new byte[0]);
         ClassShapes writtenAs = codec.readSchemas(schemas, 0, schemas.length);
         return codec.readChunked(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);

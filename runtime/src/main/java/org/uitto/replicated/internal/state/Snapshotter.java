@@ -252,6 +252,14 @@ public final class Snapshotter {
         isForced = true;
     }
 
+    /** Starts a snapshot as soon as one is possible. */
+    public void takeSoon() {
+        makeDue();
+        if (applied.index() > latestIndex()) {
+            applied(0);
+        }
+    }
+
     /** Takes a snapshot now, if anything was applied since the last one. */
     public void request(ActorRef<SnapshotOutcome> replyTo) {
         if (isStopped) {

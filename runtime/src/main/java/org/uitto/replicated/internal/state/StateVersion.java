@@ -81,7 +81,7 @@ public final class StateVersion<State> {
             SnapshotCodec.Content content = new SnapshotCodec.Content(sessionBytes, saved.value());
             return saved.folder().isEmpty()
                     ? content
-                    : content.withManifest(new SnapshotManifest(folder, saved.files()));
+                    : content.withManifest(new SnapshotManifest(folder, saved.files()), saved.rewriteProgress());
         });
     }
 

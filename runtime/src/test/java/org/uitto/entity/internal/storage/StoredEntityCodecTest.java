@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.VersionDifferences;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.rows.RowKey;
 
@@ -29,9 +30,14 @@ class StoredEntityCodecTest {
     private static final ActorTestKit NEW = kitWith(New.class);
     private static final long[] TIMES = {7, -1};
 
+    record OnlyNew(String name) {}
+
     private static ActorTestKit kitWith(Class<?> state) {
         return ActorTestKit.create(
-                ConfigFactory.parseString("uitto.kryo.registrations.\"" + state.getName() + "\" = 1000")
+                ConfigFactory.parseString("uitto.kryo.registrations.\"" + state.getName() + "\" = 1000\n"
+                                + (state == New.class
+                                        ? "uitto.kryo.registrations.\"" + OnlyNew.class.getName() + "\" = 1001"
+                                        : ""))
                         .withFallback(ConfigFactory.load()));
     }
 
@@ -42,7 +48,7 @@ class StoredEntityCodecTest {
     }
 
     private static StoredEntityCodec codecOf(ActorTestKit kit, List<ClassShapes> schemas) {
-        StoredEntityCodec codec = new StoredEntityCodec(KryoCodec.get(kit.system()));
+        StoredEntityCodec codec = new StoredEntityCodec(KryoCodec.get(kit.system()), new VersionDifferences());
         schemas.stream()
                 .map(ClassShapes::toBytes)
                 .forEach(bytes -> codec.register(ClassShapes.ofBytes(bytes, 0, bytes.length)));
@@ -71,9 +77,23 @@ class StoredEntityCodecTest {
     }
 
     @Test
-    void keepsTheBytesOfAStateWithAnUnknownField() throws IOException {
+    void skipsAndReportsAnUnknownField() throws IOException {
         StoredEntityCodec writer = codecOf(NEW, List.of());
         byte[] value = encode(writer, EntityRecord.of(new New(36, "Ada"), TIMES, 5));
+        VersionDifferences differences = new VersionDifferences();
+        StoredEntityCodec reader = new StoredEntityCodec(KryoCodec.get(OLD.system()), differences);
+        writer.schemas().forEach(reader::register);
+
+        EntityRecord record = Objects.requireNonNull(reader.decode("id", value, false).record);
+
+        assertEquals(new Old("Ada"), record.state(KryoCodec.get(OLD.system())));
+        assertTrue(differences.isLossy());
+    }
+
+    @Test
+    void keepsTheBytesOfAStateOfAnUnknownClass() throws IOException {
+        StoredEntityCodec writer = codecOf(NEW, List.of());
+        byte[] value = encode(writer, EntityRecord.of(new OnlyNew("Ada"), TIMES, 5));
         StoredEntityCodec reader = codecOf(OLD, writer.schemas());
 
         EntityRecord record = Objects.requireNonNull(reader.decode("id", value, false).record);

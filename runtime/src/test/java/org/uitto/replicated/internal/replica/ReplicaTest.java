@@ -17,8 +17,10 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MembershipOutcome.Result;
+import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.Statuses;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -497,6 +499,8 @@ class ReplicaTest {
 
         harness.raft.expectMessageClass(GetStatus.class, TIMEOUT).replyTo().tell(group);
 
-        assertEquals(new ReplicaStatus(group, 2, false, 1, ""), asker.receiveMessage(TIMEOUT));
+        assertEquals(
+                new ReplicaStatus(group, 2, false, 1, "", FailedEntities.NONE, Optional.empty(), OldVersions.NONE),
+                asker.receiveMessage(TIMEOUT));
     }
 }

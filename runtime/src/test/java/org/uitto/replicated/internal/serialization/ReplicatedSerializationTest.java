@@ -39,6 +39,7 @@ import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StorageId;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.Lineages;
@@ -510,6 +511,16 @@ class ReplicatedSerializationTest {
         assertEquals(4, untagged.group().configuration().version());
         assertTrue(OlderPeers.shouldRequestFields(untagged));
         assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
+    }
+
+    @Test
+    void onlyTheTaggedStatusHasOldVersions() throws KryoSerializationException {
+        OldVersions versions = new OldVersions(true, List.of(new OldVersions.Use("Paid", OldVersions.Place.STASH)));
+        ReplicaStatus status =
+                new ReplicaStatus(leading().group(), 0, false, 0, "", FailedEntities.NONE, Optional.empty(), versions);
+
+        assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
+        assertEquals(OldVersions.UNKNOWN, ((ReplicaStatus) read(155, hexOf(status))).oldVersions());
     }
 
     @Test

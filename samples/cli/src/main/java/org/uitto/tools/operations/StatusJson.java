@@ -60,6 +60,14 @@ final class StatusJson {
                                 .map(StatusJson::failure)
                                 .toList())
                 .put("memory_limit", status.memoryLimit())
+                .put("old_versions_checked", status.oldVersions().isComplete())
+                .put(
+                        "old_versions",
+                        status.oldVersions().found().stream()
+                                .map(use -> new JsonLine()
+                                        .put("class", use.className())
+                                        .put("place", StatusTable.kebabCase(use.place())))
+                                .toList())
                 .put("certificate_ends", certificateExpiry)
                 .put("version", group.version())
                 .put("agreed_version", group.configuration().version())

@@ -3,9 +3,14 @@ package org.uitto.tools.operations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.access.Connections;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
@@ -43,7 +48,33 @@ final class StatusTable {
         List<String> lines = new ArrayList<>(aligned(rows));
         lines.addAll(problems);
         lines.addAll(view.advice());
+        lines.addAll(oldVersions(view));
         return lines;
+    }
+
+    /** Returns a line for each class of which an old version is stored. */
+    static List<String> oldVersions(ClusterView view) {
+        Map<String, Map<OldVersions.Place, List<Replica>>> byClass = new TreeMap<>();
+        for (Replica replica : view.replicas()) {
+            for (OldVersions.Use use : replica.status().oldVersions().found()) {
+                byClass.computeIfAbsent(use.className(), name -> new TreeMap<>())
+                        .computeIfAbsent(use.place(), place -> new ArrayList<>())
+                        .add(replica);
+            }
+        }
+        List<String> lines = new ArrayList<>();
+        byClass.forEach((name, places) -> lines.add("An old version of " + name + " is still stored: "
+                + places.entrySet().stream()
+                        .map(place -> kebabCase(place.getKey()) + " of " + describe(place.getValue()))
+                        .collect(Collectors.joining("; "))
+                + ". Keep the code that reads it."));
+        return lines;
+    }
+
+    private static String describe(List<Replica> replicas) {
+        Replica first = replicas.get(0);
+        return first.group() + " on node " + first.node()
+                + (replicas.size() == 1 ? "" : " and " + (replicas.size() - 1) + " more");
     }
 
     private static List<String> row(Replica replica, Optional<PeerStatus> seen, boolean isNonMember) {
@@ -107,6 +138,10 @@ final class StatusTable {
         status.group().transferTarget().ifPresent(target -> notes.add("transferring leadership to " + target));
         if (status.snapshotUnderWay()) {
             notes.add("taking a snapshot");
+        }
+        if (status.group().version() >= ProtocolVersion.FIFTH
+                && !status.oldVersions().isComplete()) {
+            notes.add("class versions not checked yet");
         }
         return notes;
     }

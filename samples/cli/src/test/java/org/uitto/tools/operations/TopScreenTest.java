@@ -19,6 +19,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
@@ -139,6 +140,31 @@ class TopScreenTest {
                         "Node b in group cart: entity \"anna\" cannot apply event Paid: Overflow",
                         "Node b in group cart: failed entities: 12. See UittoEntityFailed in docs/operate/runbook.md."),
                 view(List.of(leads("cart", 5, 0)), List.of(follower)).problems());
+    }
+
+    @Test
+    void statusNamesOldVersionsWithoutCallingThemAProblem() {
+        OldVersions versions = new OldVersions(
+                false,
+                List.of(
+                        new OldVersions.Use("Paid", OldVersions.Place.DISK_STORE),
+                        new OldVersions.Use("Paid", OldVersions.Place.STASH)));
+        ReplicaStatus follower = new ReplicaStatus(
+                follows("cart", 5, Optional.empty()).group(),
+                5,
+                false,
+                1,
+                "",
+                FailedEntities.NONE,
+                Optional.empty(),
+                versions);
+        ClusterView view = view(List.of(leads("cart", 5, 0)), List.of(follower));
+
+        assertEquals(List.of(), view.problems());
+        assertEquals(
+                List.of(
+                        "An old version of Paid is still stored: disk-store of cart on node b; stash of cart on node b. Keep the code that reads it."),
+                StatusTable.oldVersions(view));
     }
 
     @Test

@@ -1,0 +1,48 @@
+package org.uitto.kryo;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.pekko.annotation.InternalApi;
+
+/** Collects how the data that was read differs from the classes of this node. Thread-safe. */
+@InternalApi
+public final class VersionDifferences implements VersionListener {
+
+    private final Set<Omission> omissions = new LinkedHashSet<>();
+    private final Set<String> classNames = new TreeSet<>();
+    private boolean hasNewer;
+
+    @Override
+    public synchronized void accept(Omission omission) {
+        omissions.add(omission);
+    }
+
+    @Override
+    public synchronized void onOtherVersion(String className, boolean isNewer) {
+        classNames.add(className);
+        hasNewer |= isNewer;
+    }
+
+    /** Returns the classes that were read from another version, sorted. */
+    public synchronized List<String> classNames() {
+        return List.copyOf(classNames);
+    }
+
+    /** Returns whether the data may have parts that the deserialized values lack. */
+    public synchronized boolean isLossy() {
+        return hasNewer || !omissions.isEmpty();
+    }
+
+    /** Passes everything to {@code target}, and forgets it. */
+    public synchronized void drainTo(VersionListener target) {
+        if (!omissions.isEmpty() || !classNames.isEmpty()) {
+            omissions.forEach(target);
+            classNames.forEach(name -> target.onOtherVersion(name, hasNewer));
+            omissions.clear();
+            classNames.clear();
+            hasNewer = false;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package org.uitto.entity.internal.storage;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.VersionListener;
+import org.uitto.store.internal.StoreView;
+import org.uitto.store.internal.WorkingCopy;
+import org.uitto.store.internal.rows.Row;
+import org.uitto.store.internal.rows.RowKey;
+
+/**
+ * Rewrites the records of one store with the classes of this process, in a <em>pass</em> over all slices. Its steps are tasks of the
+ * {@link WorkingCopy}, so no other write comes between reading a record and replacing it. Any thread may call {@link #isComplete} and {@link #classNames}.
+ */
+final class RecordRewriter {
+
+    private static final int KEYS_PER_STEP = 1_000;
+    private static final int BYTES_PER_STEP = 1 << 20;
+
+    private final WorkingCopy copy;
+    private final StoredEntityCodec codec;
+    private final KryoCodec kryo;
+    private final VersionListener rewrittenListener;
+
+    /** The classes of the records that this pass could not rewrite. */
+    private final Set<String> kept = new TreeSet<>();
+
+    private final Set<String> rewritten = new TreeSet<>();
+    private RowKey next = EntityKeys.ENTITY.first(0);
+
+    /** The slices that the pass has not finished, starting with that of {@link #next}. */
+    private volatile int remainingSlices;
+
+    private volatile Set<String> classNames = Set.of();
+
+    /** @param rewrittenListener receives the classes whose old versions only the last snapshot still has */
+    RecordRewriter(WorkingCopy copy, StoredEntityCodec codec, KryoCodec kryo, VersionListener rewrittenListener) {
+        this.copy = copy;
+        this.codec = codec;
+        this.kryo = kryo;
+        this.rewrittenListener = rewrittenListener;
+    }
+
+    boolean isComplete() {
+        return remainingSlices == 0;
+    }
+
+    /** Returns the classes of which the store is known to have other versions. */
+    Set<String> classNames() {
+        return classNames;
+    }
+
+    /** Returns the fingerprint of the classes (8 bytes), the next slice, and the number of slices that remain to be checked (4 each). */
+    byte[] progress() {
+        return ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES)
+                .putLong(kryo.versions().fingerprint())
+                .putInt(next.slice())
+                .putInt(kept.isEmpty() ? remainingSlices : EntityTypeKey.SLICES)
+                .array();
+    }
+
+    /**
+     * Continues at the position of a checkpoint. The slices before it are checked again, at the end, unless the classes are known to be the same.
+     *
+     * @param progress empty if the checkpoint has none
+     */
+    void resume(byte[] progress) {
+        kryo.versions().addAll(codec.schemas());
+        start(EntityTypeKey.SLICES);
+        if (progress.length > 0) {
+            ByteBuffer saved = ByteBuffer.wrap(progress);
+            boolean isSame = saved.getLong() == kryo.versions().fingerprint()
+                    && codec.schemas().stream().allMatch(kryo.versions()::isDescribed)
+                    && kryo.classesWithApplicationSerializer().isEmpty()
+                    && !kryo.bindings().prefersBindings();
+            next = EntityKeys.ENTITY.first(saved.getInt());
+            start(isSame ? saved.getInt() : EntityTypeKey.SLICES);
+        }
+    }
+
+    /** Starts another pass, because the records that were kept may have changed since. */
+    void restart() {
+        kept.clear();
+        start(EntityTypeKey.SLICES);
+    }
+
+    private void start(int slices) {
+        codec.setAllCurrent(slices == 0);
+        remainingSlices = slices;
+    }
+
+    /** Checks the next records, unless the pass is complete. Blocks. */
+    void step() {
+        if (isComplete()) {
+            return;
+        }
+        int endSlice = Math.min(EntityTypeKey.SLICES, next.slice() + remainingSlices);
+        List<Row> page = copy.read(view -> page(view, endSlice));
+        rewrite(page);
+        RowKey after = page.isEmpty()
+                ? EntityKeys.ENTITY.first(endSlice)
+                : page.get(page.size() - 1).key().next();
+        int remaining = remainingSlices - (after.slice() - next.slice());
+        next = after.slice() == EntityTypeKey.SLICES ? EntityKeys.ENTITY.first(0) : after;
+        Set<String> names = new TreeSet<>(kept);
+        if (remaining == 0) {
+            codec.setAllCurrent(kept.isEmpty());
+            rewritten.forEach(name -> rewrittenListener.onOtherVersion(name, false));
+            rewritten.clear();
+        } else {
+            names.addAll(rewritten);
+            names.addAll(classNames);
+        }
+        classNames = names;
+        remainingSlices = remaining;
+    }
+
+    private List<Row> page(StoreView view, int endSlice) {
+        List<Row> page = new ArrayList<>();
+        long[] lengthBytes = {0};
+        view.scan(next.toStoreKey(), EntityKeys.startOf(endSlice), (key, value) -> {
+            page.add(new Row(RowKey.ofStoreKey(key), value));
+            lengthBytes[0] += value.length;
+            return page.size() < KEYS_PER_STEP && lengthBytes[0] < BYTES_PER_STEP;
+        });
+        return page;
+    }
+
+    private void rewrite(List<Row> page) {
+        List<Row> changed = new ArrayList<>();
+        for (Row row : page) {
+            byte[] value = row.key().kind().equals(EntityKeys.ENTITY)
+                    ? codec.rewrite(EntityKeys.idOf(row.key()), row.value(), rewritten, kept)
+                    : null;
+            if (value != null) {
+                changed.add(new Row(row.key(), value));
+            }
+        }
+        if (!changed.isEmpty()) {
+            copy.write(batch -> changed.forEach(row -> batch.put(row.key().toStoreKey(), row.value())));
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package org.uitto.replicated.internal.replica;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+import org.uitto.history.EventPage;
+import org.uitto.log.LogPosition;
+import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.OldVersions.Place;
+import org.uitto.replicated.OldVersions.Use;
+import org.uitto.replicated.internal.events.EventVersions;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.replicated.internal.state.Snapshotter;
+import org.uitto.replicated.internal.state.VersionObserver;
+
+/**
+ * Finds the old versions of the application's classes in all places where a replica stores them, for its status. It also starts the snapshots
+ * that make migrated states durable. Not thread-safe.
+ */
+final class OldVersionTracker implements VersionObserver {
+
+    private static final Duration STEP_PAUSE = Duration.ofMillis(20);
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** After a check of stored values, the next waits this long for each pause that it has made. */
+    private static final long REST_MILLIS_PER_STEP = 500;
+
+    private final ActorContext<ReplicaInput> context;
+    private final CommittedState<?, ?> applied;
+    private final Snapshotter snapshots;
+    private final EventVersions events;
+
+    /** For each class, the lowest index of a snapshot that has no old state of it. */
+    private final Map<String, Long> replacedAtIndex = new HashMap<>();
+
+    private @Nullable StoredValueCheck running;
+    private @Nullable StoredValueCheck finished;
+    private long restMillis;
+    private boolean isResting;
+    private boolean isReadingEvents;
+    private boolean hasStartedSnapshot;
+    private boolean wasRewriting;
+
+    OldVersionTracker(ActorContext<ReplicaInput> context, CommittedState<?, ?> applied, Snapshotter snapshots) {
+        this.context = context;
+        this.applied = applied;
+        this.snapshots = snapshots;
+        this.events = new EventVersions(applied.codec());
+    }
+
+    @Override
+    public void onOtherEventVersion(String className, boolean isNewer, long index) {
+        hasStartedSnapshot |= isNewer;
+        events.add(className, index);
+    }
+
+    @Override
+    public void onOtherStateVersion(String className, boolean isNewer) {
+        hasStartedSnapshot |= isNewer; // One of this node might lack data.
+        replacedAtIndex.put(className, Math.max(applied.index(), snapshots.latestIndex() + 1));
+    }
+
+    @Override
+    public void onRestoring(long index) {
+        events.onRestored(index);
+        hasStartedSnapshot = false;
+        running = null;
+        finished = null;
+    }
+
+    /** Continues after entries were applied, or a task of the store has ended. */
+    void proceed() {
+        if (finished == null && running == null && !applied.isReplaying()) {
+            startCheck(); // The next snapshot must name the versions that have read old values.
+        }
+        StateStore.Versions stored = applied.storeVersions();
+        boolean isRewriting = stored.isRewriting();
+        boolean hasOldData = !replacedAtIndex.isEmpty()
+                || !stored.onDisk().isEmpty()
+                || (!events.classNames().isEmpty() && !applied.isReplaying())
+                || (finished != null && !finished.found.isEmpty());
+        if ((hasOldData && !hasStartedSnapshot) || (wasRewriting && !isRewriting && !replacedAtIndex.isEmpty())) {
+            hasStartedSnapshot = true;
+            snapshots.takeSoon();
+        }
+        wasRewriting = isRewriting;
+    }
+
+    /**
+     * Returns what is known, and starts the checks that are due.
+     *
+     * @param snapshot the position of the last durable snapshot
+     */
+    OldVersions status(Optional<LogPosition> snapshot) {
+
+        StateStore.Versions stored = applied.storeVersions();
+        refresh();
+        replacedAtIndex
+                .values()
+                .removeIf(index -> index <= snapshot.map(LogPosition::index).orElse(0L));
+        List<Use> found = new ArrayList<>(finished == null ? Set.of() : finished.found);
+        replacedAtIndex.keySet().forEach(name -> found.add(new Use(name, Place.SNAPSHOT)));
+        events.classNames().forEach(name -> found.add(new Use(name, Place.EVENTS)));
+        stored.onDisk().forEach(name -> found.add(new Use(name, Place.DISK_STORE)));
+        return new OldVersions(
+                isCheckedInThisTerm()
+                        && events.isComplete()
+                        && !stored.isRewriting()
+                        && !applied.isDiscarded()
+                        && applied.index() >= applied.replayEnd()
+                        && applied.index() > 0
+                        && applied.skipped().isEmpty()
+                        && applied.failedEntities().count() == 0,
+                found);
+    }
+
+    /** The leader of another term may have other classes. */
+    private boolean isCheckedInThisTerm() {
+        return finished != null && finished.term == applied.schemas().term();
+    }
+
+    private void refresh() {
+        boolean isDue = !isCheckedInThisTerm() || (finished != null && finished.index != applied.index() && !isResting);
+        if (running == null && isDue) {
+            startCheck();
+        }
+        if (!isReadingEvents && !(events.isComplete() && events.classNames().isEmpty())) {
+            readEvents();
+        }
+    }
+
+    private void startCheck() {
+        StoredValueCheck check = new StoredValueCheck(applied, applied.codec());
+        running = check;
+        restMillis = 0;
+        step(check);
+    }
+
+    private void step(StoredValueCheck check) {
+        if (!check.equals(running)) {
+            return;
+        }
+        boolean isFinished;
+        try {
+            isFinished = check.step();
+        } catch (RuntimeException e) { // It stays unfinished, because a status must not stop the replica.
+            context.getLog()
+                    .warn(
+                            "Cannot check the stored commands, messages and replies for old versions of their classes",
+                            e);
+            return;
+        }
+        if (isFinished) {
+            running = null;
+            finished = check;
+            isResting = restMillis > 0;
+            if (isResting) {
+                after(Duration.ofMillis(restMillis), () -> isResting = false);
+            }
+        } else {
+            restMillis += REST_MILLIS_PER_STEP;
+            after(STEP_PAUSE, () -> step(check));
+        }
+    }
+
+    private void readEvents() {
+        long index = events.nextIndex();
+        isReadingEvents = true;
+        ActorRef<ReplicaInput> self = context.getSelf();
+        Behavior<Object> reader = Behaviors.withTimers(timers -> {
+            timers.startSingleTimer("timeout", PAGE_TIMEOUT);
+            return Behaviors.receiveMessage(reply -> {
+                self.tell(new ReplicaInput.RunTask(() -> onPage(index, reply instanceof EventPage page ? page : null)));
+                return Behaviors.stopped();
+            });
+        });
+        self.tell(new ReplicaInput.GetEvents(
+                index,
+                context.spawnAnonymous(reader, DispatcherSelector.sameAsParent())
+                        .narrow()));
+    }
+
+    /** Without progress, the next status request tries again. */
+    private void onPage(long index, @Nullable EventPage page) {
+        if (page != null) {
+            events.onPage(index, page);
+        }
+        isReadingEvents = !events.isComplete() && events.nextIndex() > index;
+        if (isReadingEvents) {
+            after(STEP_PAUSE, this::readEvents);
+        }
+    }
+
+    private void after(Duration delay, Runnable task) {
+        context.scheduleOnce(delay, context.getSelf(), new ReplicaInput.RunTask(task));
+    }
+}

@@ -1,0 +1,108 @@
+package org.uitto.replicated.internal.replica;
+
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.OldVersions.Place;
+import org.uitto.replicated.OldVersions.Use;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.idempotency.StoredReplies;
+import org.uitto.replicated.internal.machine.StoredValues;
+import org.uitto.replicated.internal.messaging.MessageTable;
+import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.store.internal.rows.RowKey;
+import org.uitto.store.internal.rows.Rows;
+
+/** One search for old versions among the stashed commands, messages and replies of a replica, in steps of bounded size. Not thread-safe. */
+final class StoredValueCheck {
+
+    private static final int BYTES_PER_STEP = 256 << 10;
+
+    /** What each value counts in addition to its length. */
+    private static final int BYTES_PER_VALUE = 256;
+
+    final Set<Use> found = new HashSet<>();
+    final long index;
+    final long term;
+
+    private final CommittedState<?, ?> applied;
+    private final ValueCodec codec;
+    private final KryoCodec kryo;
+    private final Iterator<StoredValue> stash;
+    private final Iterator<StoredValue> messages;
+    private Iterator<byte[]> replies;
+    private @Nullable RowKey nextKey;
+    private @Nullable CompletableFuture<StoredReplies.Page> keyPage;
+
+    StoredValueCheck(CommittedState<?, ?> applied, ValueCodec codec) {
+        this.applied = applied;
+        this.codec = codec;
+        this.kryo = KryoCodec.get(codec.system());
+        this.index = applied.index();
+        this.term = applied.schemas().term();
+        this.stash = (applied.state() instanceof StoredValues state
+                        ? state.stashedCommands()
+                        : Stream.<StoredValue>empty())
+                .iterator();
+        this.messages = MessageTable.payloadsIn(rows(), kryo).iterator();
+        this.replies = applied.sessions().replies().iterator();
+        this.nextKey = StoredReplies.first(rows()).orElse(null);
+    }
+
+    /** Only the latest state may be read from the disk store. */
+    private Rows rows() {
+        return applied.state() instanceof StoredValues state ? state.rows() : Rows.EMPTY;
+    }
+
+    /** Checks the next values, and returns whether they were the last. */
+    boolean step() {
+        for (long bytes = 0; bytes < BYTES_PER_STEP; bytes += BYTES_PER_VALUE) {
+            if (stash.hasNext()) {
+                bytes += check(stash.next(), Place.STASH);
+            } else if (messages.hasNext()) {
+                bytes += check(messages.next(), Place.MESSAGES);
+            } else if (replies.hasNext()) {
+                bytes += checkReply(replies.next());
+            } else if (nextKey == null) {
+                return true;
+            } else if (!loadKeys(nextKey)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the page at {@code from} has arrived. A read that fails is repeated, until the replica replaces its store. */
+    private boolean loadKeys(RowKey from) {
+        CompletableFuture<StoredReplies.Page> page =
+                keyPage == null ? StoredReplies.read(rows(), from).toCompletableFuture() : keyPage;
+        boolean isDone = page.isDone();
+        keyPage = isDone ? null : page;
+        if (!isDone || page.isCompletedExceptionally()) {
+            return false;
+        }
+        replies = page.join().replies().iterator();
+        nextKey = page.join().next().orElse(null);
+        return true;
+    }
+
+    private int check(StoredValue value, Place place) {
+        add(value.otherVersions(kryo), place);
+        return value.lengthBytes();
+    }
+
+    private int checkReply(byte[] reply) {
+        add(codec.otherVersions(reply), Place.REPLIES);
+        return reply.length;
+    }
+
+    private void add(List<String> classNames, Place place) {
+        classNames.forEach(name -> found.add(new Use(name, place)));
+    }
+}

@@ -1,0 +1,314 @@
+package org.uitto.entity.internal.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.esotericsoftware.kryo.io.Output;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.serialization.jackson.JacksonMigration;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Removed;
+import org.uitto.kryo.VersionDifferences;
+import org.uitto.store.internal.KeyValueStore;
+import org.uitto.store.internal.StoreFile;
+import org.uitto.store.internal.StoreFiles;
+import org.uitto.store.internal.StoreProvider;
+import org.uitto.store.internal.StoreView;
+import org.uitto.store.internal.WorkingCopy;
+
+/** Opens the same records with the classes of several releases. */
+@Tag("thorough")
+class RecordRewriterTest {
+
+    private static final int COUNT = 2_500;
+
+    record First(long cents) {}
+
+    record Second(long cents, String money) {
+        Second {
+            money = money == null ? cents + " ct" : money;
+        }
+    }
+
+    @Removed("cents")
+    record Third(String money) {}
+
+    public record Json(String money) {}
+
+    /** Version 2 has a currency. */
+    public static class AddingCurrency extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 2;
+        }
+
+        @Override
+        public JsonNode transform(int fromVersion, JsonNode json) {
+            return fromVersion == 1
+                    ? ((ObjectNode) json).put("money", json.get("money").asText() + " ct")
+                    : json;
+        }
+    }
+
+    /** Version 1, which can read version 2. */
+    public static final class Forward extends AddingCurrency {
+        @Override
+        public int currentVersion() {
+            return 1;
+        }
+
+        @Override
+        public int supportedForwardVersion() {
+            return 2;
+        }
+    }
+
+    private final List<ActorSystem<Void>> systems = new ArrayList<>();
+    private final MemoryStore store = new MemoryStore();
+
+    @AfterEach
+    void stop() {
+        systems.forEach(ActorSystem::terminate);
+    }
+
+    @Test
+    void resumesAPassAndDoesNotRepeatItForTheSameClasses() throws Exception {
+        Release first = kryo(First.class).writing(First::new);
+        Release interrupted = kryo(Second.class).opening(first);
+        interrupted.rewriter.step();
+        assertEquals(Set.of(Second.class.getName()), interrupted.rewriter.classNames());
+
+        Release second = kryo(Second.class).opening(interrupted);
+        int stepCount = second.finish();
+
+        assertEquals(3, stepCount, "Two pages, and the end of the store");
+        assertEquals(Set.of(), second.rewriter.classNames());
+        assertEquals(List.of(Second.class.getName()), second.differences.classNames());
+        assertEquals(0, kryo(Second.class).opening(second).finish());
+        kryo(Third.class).opening(second).assertStates(id -> new Third(id + " ct"));
+    }
+
+    @Test
+    void failsTheEntitiesThatWereNotRewrittenBeforeTheirMigrationWasRemoved() throws Exception {
+        Release second = kryo(Second.class).opening(kryo(First.class).writing(First::new));
+        second.rewriter.step();
+
+        Release third = kryo(Third.class).opening(second);
+        third.finish();
+
+        assertEquals(new Third("0 ct"), third.record(0).state(third.kryo));
+        String error = ((FailedEntityRecord) third.record(COUNT - 1).orFailed("last"))
+                .failure()
+                .error();
+        assertTrue(error.contains("Restore the field cents"), error);
+        assertEquals(Set.of(Third.class.getName()), third.rewriter.classNames());
+        Release restored = kryo(Second.class).opening(third);
+        restored.finish();
+        assertEquals(
+                new Second(COUNT - 1, (COUNT - 1) + " ct"),
+                restored.record(COUNT - 1).state(restored.kryo));
+    }
+
+    @Test
+    void appliesAJacksonMigrationOnceAndNeverReversesIt() throws Exception {
+        Release second =
+                jackson(AddingCurrency.class).opening(jackson(Forward.class).writing(id -> new Json("" + id)));
+        second.finish();
+        assertEquals(List.of(Json.class.getName()), second.differences.classNames());
+        assertEquals(Set.of(), second.rewriter.classNames());
+
+        Release older = jackson(Forward.class).opening(second);
+        older.finish();
+
+        assertEquals(Set.of(Json.class.getName()), older.rewriter.classNames());
+        Release again = jackson(AddingCurrency.class).opening(older);
+        again.assertStates(id -> new Json(id + " ct"));
+        assertEquals(List.of(), again.differences.classNames());
+    }
+
+    private Release kryo(Class<?> state) {
+        return new Release("uitto.kryo.registrations.\"" + state.getName() + "\" = 2000");
+    }
+
+    private Release jackson(Class<?> migration) {
+        return new Release("""
+                pekko.actor.serialization-bindings."%1$s" = jackson-cbor
+                pekko.serialization.jackson.migrations."%1$s" = "%2$s"
+                """.formatted(Json.class.getName(), migration.getName()));
+    }
+
+    private static byte[] keyOf(int id) {
+        return EntityKeys.of(EntityKeys.ENTITY, id * EntityTypeKey.SLICES / COUNT, "e" + id)
+                .toStoreKey();
+    }
+
+    private final class Release {
+        final VersionDifferences differences = new VersionDifferences();
+        final KryoCodec kryo;
+        final StoredEntityCodec codec;
+        final RecordRewriter rewriter;
+
+        Release(String settings) {
+            ActorSystem<Void> system =
+                    ActorSystem.create(Behaviors.empty(), "release", ConfigFactory.parseString(settings));
+            systems.add(system);
+            WorkingCopy copy = new WorkingCopy(store, "group");
+            copy.open("", List.of());
+            kryo = KryoCodec.get(system);
+            codec = new StoredEntityCodec(kryo, differences);
+            rewriter = new RecordRewriter(copy, codec, kryo, differences);
+        }
+
+        Release writing(LongFunction<Object> state) throws KryoSerializationException {
+            for (int id = 0; id < COUNT; id++) {
+                store.put(
+                        keyOf(id),
+                        Objects.requireNonNull(codec.encode(
+                                "e" + id,
+                                new StoredEntity(new EntityRecord(state.apply(id), 7), null, 0),
+                                new Output(64, -1))));
+            }
+            return this;
+        }
+
+        Release opening(Release earlier) {
+            earlier.codec.schemas().forEach(codec::register);
+            rewriter.resume(earlier.rewriter.progress());
+            return this;
+        }
+
+        /** Returns the number of steps. */
+        int finish() {
+            int count = 0;
+            for (; !rewriter.isComplete(); count++) {
+                rewriter.step();
+            }
+            return count;
+        }
+
+        EntityRecord record(int id) {
+            return Objects.requireNonNull(codec.decode("e" + id, store.get(keyOf(id)), false).record);
+        }
+
+        void assertStates(LongFunction<Object> expected) throws KryoSerializationException {
+            for (int id = 0; id < COUNT; id++) {
+                assertEquals(expected.apply(id), record(id).state(kryo));
+                assertEquals(7, record(id).sequenceNr());
+            }
+        }
+    }
+
+    /** One map, which is every store of its provider and every view of these. */
+    private static final class MemoryStore implements StoreProvider, KeyValueStore, KeyValueStore.Batch, StoreView {
+        private final NavigableMap<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
+
+        @Override
+        public KeyValueStore create(String group) {
+            return this;
+        }
+
+        @Override
+        public KeyValueStore open(String group, String folder, List<StoreFile> files) {
+            return this;
+        }
+
+        @Override
+        public StoreFiles files() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Executor readExecutor() {
+            return Runnable::run;
+        }
+
+        @Override
+        public Executor writeExecutor() {
+            return Runnable::run;
+        }
+
+        @Override
+        public Optional<String> diskShortage() {
+            return Optional.empty();
+        }
+
+        @Override
+        public StoreView view() {
+            return this;
+        }
+
+        @Override
+        public void write(Consumer<Batch> changes) {
+            changes.accept(this);
+        }
+
+        @Override
+        public List<StoreFile> checkpoint(String folder) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void clip(byte[] from, byte[] until) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void purge(List<byte[]> keys) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void put(byte[] key, byte[] value) {
+            values.put(key, value);
+        }
+
+        @Override
+        public void delete(byte[] key) {
+            values.remove(key);
+        }
+
+        @Override
+        public byte @Nullable [] get(byte[] key) {
+            return values.get(key);
+        }
+
+        @Override
+        public List<byte @Nullable []> getAll(List<byte[]> keys) {
+            return keys.stream().map(values::get).toList();
+        }
+
+        @Override
+        public void scan(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {
+            for (var entry : values.subMap(from, until).entrySet()) {
+                if (!visitor.test(entry.getKey(), entry.getValue())) {
+                    return;
+                }
+            }
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,6 +1,8 @@
 package org.uitto.replicated;
 
 import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.ActorRefProvider;
@@ -13,6 +15,9 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /**
@@ -26,24 +31,48 @@ public final class IdempotentRef<Command> implements InternalRecipientRef<Comman
     private final ActorSystem<?> system;
     private final RecipientRef<Object> target;
     private final String key;
+    private final OptionalLong fingerprint;
 
     /** Creates a reference to an entity or a proxy. Not for users. */
     @InternalApi
     @SuppressWarnings("unchecked") // Both accept commands with keys.
     public IdempotentRef(ActorSystem<?> system, RecipientRef<Command> target, String key) {
+        this(system, (RecipientRef<Object>) target, key, OptionalLong.empty());
+    }
+
+    private IdempotentRef(ActorSystem<?> system, RecipientRef<Object> target, String key, OptionalLong fingerprint) {
         if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
             throw new IllegalArgumentException(
                     "An idempotency key must have 1 to " + MAX_KEY_LENGTH + " characters, not " + key.length());
         }
         this.system = system;
-        this.target = (RecipientRef<Object>) target;
+        this.target = target;
         this.key = key;
+        this.fingerprint = fingerprint;
+    }
+
+    /**
+     * Returns a reference whose commands are compared by {@code fingerprint} alone, and are not stored with the key.
+     *
+     * @param fingerprint text of any length that is equal only for repeats, such as the method, path and body of an HTTP request, or their hash
+     * @throws IllegalArgumentException if it is empty
+     */
+    public IdempotentRef<Command> withFingerprint(String fingerprint) {
+        if (fingerprint.isEmpty()) {
+            throw new IllegalArgumentException("The fingerprint of a command must not be empty");
+        }
+        return new IdempotentRef<>(system, target, key, OptionalLong.of(KeyedCommand.hashOfFingerprint(fingerprint)));
     }
 
     /** Sends a command. */
     @Override
     public void tell(Command command) {
-        target.tell(KeyedCommand.of(key, command));
+        Objects.requireNonNull(command, "command");
+        target.tell(new KeyedCommand.Described(
+                key,
+                fingerprint.orElseGet(() -> StructuralChecksum.ofCommand(command)),
+                CommandDescription.of(KryoCodec.get(system), command, fingerprint.isPresent()),
+                command));
     }
 
     /** Sends a command and waits for the reply. After any failure, it is safe to send it again. */
@@ -76,7 +105,7 @@ public final class IdempotentRef<Command> implements InternalRecipientRef<Comman
     @InternalApi
     @Override
     public String refPrefix() {
-        return "idempotent";
+        return KeyedCommand.ASK_PREFIX;
     }
 
     @Override

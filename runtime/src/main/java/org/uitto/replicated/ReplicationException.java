@@ -159,7 +159,7 @@ public abstract sealed class ReplicationException extends RuntimeException {
         }
     }
 
-    /** A repeat cannot be answered: the command has taken effect with this {@linkplain IdempotentRef idempotency key}, but its reply is not available. */
+    /** A repeat cannot be answered: the command has stored an effect with this {@linkplain IdempotentRef idempotency key}, but its reply is not available. */
     public static final class AlreadyHandled extends Rejected {
         private static final long serialVersionUID = 1;
 

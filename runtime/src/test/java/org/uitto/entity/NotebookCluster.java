@@ -175,7 +175,8 @@ final class NotebookCluster extends SimulatedCluster {
     int writeOnce(String id, String line) {
         return join(AskPattern.<Object, Integer>ask(
                 client().ref().unsafeUpcast(),
-                replyTo -> new ShardingEnvelope<>(id, new KeyedCommand(line, 1, new Notebook.Write(line, replyTo))),
+                replyTo ->
+                        new ShardingEnvelope<>(id, new KeyedCommand.Plain(line, 1, new Notebook.Write(line, replyTo))),
                 TIMEOUT,
                 system().system().scheduler()));
     }

@@ -31,6 +31,11 @@ public final class ProtobufMessages {
         return BASE.get(type).isPresent();
     }
 
+    /** Returns whether the class is a message. */
+    public static boolean isMessage(Class<?> type) {
+        return BASE.get(type).filter(Class::isInterface).isPresent();
+    }
+
     /** Returns the bytes of a message, with its maps sorted by key, or of a byte string; null for any other value. */
     static byte @Nullable [] deterministicBytes(Object value) {
         Class<?> base = BASE.get(value.getClass()).orElse(null);

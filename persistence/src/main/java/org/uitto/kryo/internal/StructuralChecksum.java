@@ -39,10 +39,7 @@ public final class StructuralChecksum {
     private static final ClassValue<List<Property>> PROPERTIES = new ClassValue<>() {
         @Override
         protected List<Property> computeValue(Class<?> type) {
-            return ClassFields.of(type).stream()
-                    .filter(field -> ClassFields.isSerialized(field)
-                            && !ScalaClasses.isLazyVal(field)
-                            && !isIgnoredByJackson(type, field))
+            return serializedFields(type).stream()
                     .map(field -> new Property(
                             field,
                             ofText(field.getName()),
@@ -72,7 +69,7 @@ public final class StructuralChecksum {
         return new StructuralChecksum(unchecked, RecipientRef.class).checksum(value, false);
     }
 
-    /** Returns a checksum of {@code command} in which references to entities count, unlike those to actors. */
+    /** Returns the checksum by which protocol version 4 compares commands. References to entities count, unlike those to actors. */
     public static long ofCommand(Object command) {
         return new StructuralChecksum(Set.of(), ActorRef.class).checksum(command, false);
     }
@@ -116,7 +113,8 @@ public final class StructuralChecksum {
                 || (!enclosing.isEmpty() && unchecked.contains(value.getClass().getName()));
     }
 
-    private static byte @Nullable [] bytesOf(Object value) {
+    /** Returns the content of a byte array, a byte string or a Protobuf message; null for any other value. */
+    public static byte @Nullable [] bytesOf(Object value) {
         if (value instanceof byte[] bytes) {
             return bytes;
         }
@@ -162,7 +160,7 @@ public final class StructuralChecksum {
 
     /** The fields of JDK classes are not accessible. One that is compared by identity, such as a lock, is no data. */
     @SuppressWarnings("JavaUtilDate")
-    private static long ofJdkValue(Object value) {
+    public static long ofJdkValue(Object value) {
         if (value instanceof Date date) { // Its text depends on the node's time zone.
             return combine(7, date.getTime());
         } else if (value instanceof Calendar calendar) {
@@ -183,6 +181,15 @@ public final class StructuralChecksum {
         return isShownAsText ? ofText(value.toString()) : 1;
     }
 
+    /** Returns the fields that Kryo and Jackson write. */
+    public static List<Field> serializedFields(Class<?> type) {
+        return ClassFields.of(type).stream()
+                .filter(field -> ClassFields.isSerialized(field)
+                        && !ScalaClasses.isLazyVal(field)
+                        && !isIgnoredByJackson(type, field))
+                .toList();
+    }
+
     /** Returns whether an annotation excludes a field of {@code type} from what Jackson writes. */
     static boolean isIgnoredByJackson(Class<?> type, Field field) {
         List<AnnotatedElement> places = new ArrayList<>(List.of(field, field.getType()));
@@ -196,7 +203,8 @@ public final class StructuralChecksum {
                 .anyMatch(Set.of("JsonIgnore", "JsonIgnoreType", "JacksonInject")::contains);
     }
 
-    private static long ofText(String text) {
+    /** Returns the checksum of a string. */
+    public static long ofText(String text) {
         long sum = 9;
         for (int i = 0; i < text.length(); i++) {
             sum = combine(sum, text.charAt(i));
@@ -205,7 +213,7 @@ public final class StructuralChecksum {
     }
 
     /** Mixes two numbers, so that the result depends on their order and sums of results do not cancel each other. */
-    private static long combine(long first, long second) {
+    public static long combine(long first, long second) {
         long mixed = (first * 0x9E3779B97F4A7C15L + second) * 0xBF58476D1CE4E5B9L;
         return mixed ^ (mixed >>> 31);
     }

@@ -52,6 +52,7 @@ public final class StartupCheck {
         checkDispatchers(system);
         MessageSettings.of(config);
         UittoSettings.duration(config, GroupKeys.EXPIRY_SETTING);
+        UittoSettings.checkSize(config, GroupKeys.COMMAND_SIZE_SETTING, GroupKeys.MAX_COMMAND_BYTES);
         UittoSettings.duration(config, "uitto.metrics.interval");
         Config defaults = ConfigFactory.defaultReference(system.dynamicAccess().classLoader());
         List<Finding> findings = new ArrayList<>(SettingsReview.of(config, defaults));

@@ -392,12 +392,24 @@ public record UittoSettings(
         return duration;
     }
 
-    private static long bytes(Config config, String path) {
-        long size = parsed(
+    /** Checks that the size at {@code path} is from 0 to {@code maxBytes}, a whole number of MiB. */
+    static void checkSize(Config config, String path, int maxBytes) {
+        long size = anySize(config, path);
+        if (size < 0 || size > maxBytes) {
+            throw SettingException.at(config, path, "must be from 0 to " + (maxBytes >> 20) + " MiB.");
+        }
+    }
+
+    private static long anySize(Config config, String path) {
+        return parsed(
                 config,
                 path,
                 () -> config.getBytes(path),
                 "not a size. Write a number and a unit, such as \"64 KiB\".");
+    }
+
+    private static long bytes(Config config, String path) {
+        long size = anySize(config, path);
         if (size < 1) {
             throw SettingException.at(config, path, "must be positive, such as \"64 KiB\".");
         }

@@ -30,6 +30,10 @@ package object scaladsl {
     /** Its command takes effect once, however often it is sent. Pekko's `AskPattern` adds `ask` and `askWithStatus`. */
     def withIdempotencyKey(key: String): RecipientRef[Command] = asJava.withIdempotencyKey(key)
 
+    /** Likewise, but commands are compared by `fingerprint` alone; see [[org.uitto.replicated.IdempotentRef]]. */
+    def withIdempotencyKeyAndFingerprint(key: String, fingerprint: String): RecipientRef[Command] =
+      asJava.withIdempotencyKey(key).withFingerprint(fingerprint)
+
     def ask[Reply](command: ActorRef[Reply] => Command)(implicit timeout: Timeout): Future[Reply] =
       asJava.ask[Reply](command(_), timeout.duration.toJava).asScala
 

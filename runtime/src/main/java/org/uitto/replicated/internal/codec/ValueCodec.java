@@ -58,6 +58,7 @@ public final class ValueCodec {
     private final Serialization serialization;
     private final SerializerBindings bindings;
     private final ClassVersions versions;
+    private final ErrorReplies errors;
     private final KryoSerializer kryo;
     private final LargeObjects largeObjects;
     private final StringCache manifests = new StringCache();
@@ -78,6 +79,7 @@ public final class ValueCodec {
         this.bindings = KryoCodec.get(system).bindings();
         this.versions = KryoCodec.get(system).versions();
         this.largeObjects = LargeObjects.of(system);
+        this.errors = new ErrorReplies(system);
         this.schemaReader = kryo.shapeReader();
         this.log = system.log();
         this.address = system.address();
@@ -301,7 +303,7 @@ public final class ValueCodec {
                 appended = appended.and(kryo.append(value, output, limit));
             } else {
                 output.writeString(Serializers.manifestFor(serializer, value));
-                byte[] bytes = bindings.toBinary(serializer, value);
+                byte[] bytes = errors.toBinary(serializer, value);
                 output.writeInt(bytes.length);
                 output.writeBytes(bytes);
             }
@@ -578,6 +580,6 @@ public final class ValueCodec {
         if (value != null && omissions instanceof VersionListener listener) {
             bindings.compareVersion(value, serializerId, manifest, listener);
         }
-        return value;
+        return errors.restore(value, bytes);
     }
 }

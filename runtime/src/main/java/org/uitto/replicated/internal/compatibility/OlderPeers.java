@@ -34,9 +34,14 @@ public final class OlderPeers {
 
     /** Returns {@code info} as {@code proxy} can read it. */
     public static LeaderInfo leaderFor(ActorRef<?> proxy, LeaderInfo info) {
-        return readsLineage(proxy)
+        return isCurrent(proxy)
                 ? info
-                : new LeaderInfo(info.term(), info.contact(), info.members(), info.acceptsChunks());
+                : new LeaderInfo(
+                        info.term(),
+                        info.contact(),
+                        info.members(),
+                        info.acceptsChunks(),
+                        info.lineage().filter(any -> readsLineage(proxy)));
     }
 
     /** Returns {@code message} with its results as {@code proxy} can read them. */

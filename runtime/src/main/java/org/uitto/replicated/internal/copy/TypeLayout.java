@@ -247,6 +247,20 @@ public final class TypeLayout {
         return isObject;
     }
 
+    /** Returns a copy of {@code object} whose fields hold {@code replacement} instead of {@code part}; any other value itself. */
+    @SuppressWarnings("ReferenceEquality") // Comparing references would register the path of an ask.
+    public static Object replacePart(Object object, Object part, Object replacement) {
+        TypeLayout layout = of(object);
+        if (!layout.isObject()) {
+            return object;
+        }
+        @Nullable Object[] parts = layout.partsOf(object);
+        for (int i = 0; i < parts.length; i++) {
+            parts[i] = parts[i] == part ? replacement : parts[i];
+        }
+        return layout.withParts(object, parts);
+    }
+
     /** Returns an instance like {@code value} that consists of {@code parts}. */
     @SuppressWarnings("unchecked")
     public Object withParts(Object value, @Nullable Object[] parts) {

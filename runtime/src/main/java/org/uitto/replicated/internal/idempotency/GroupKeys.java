@@ -18,6 +18,19 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Call;
 /** The idempotency keys of one replica. Only the leader runs this code: the others just apply its row changes. Not thread-safe. */
 public final class GroupKeys {
     public static final String EXPIRY_SETTING = "uitto.idempotency.expire-after";
+    public static final String COMMAND_SIZE_SETTING = "uitto.idempotency.max-command-bytes";
+
+    /** The highest value of {@link #COMMAND_SIZE_SETTING}. */
+    public static final int MAX_COMMAND_BYTES = 8 << 20;
+
+    /** Rejects a command whose key was used, if it is unknown whether the command has taken effect. */
+    public static final class OutcomeUnknownException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        OutcomeUnknownException(String message) {
+            super(message, null, false, false);
+        }
+    }
 
     private final RowHost host;
     private final EntityAddressing entities;
@@ -65,16 +78,25 @@ public final class GroupKeys {
 
         /** Adds the key to {@code decision}, if the handler has taken the command. */
         public Decision<Object, Object> record(Decision<Object, Object> decision) {
+            KeyHandler.Call used = Objects.requireNonNull(call);
             if (!decision.isConsumed()) {
-                return decision;
+                return isInternal ? used.withDirectReply(decision) : decision;
             }
-            Decision<Object, Object> recorded = Objects.requireNonNull(call).record(decision, host);
+            Decision<Object, Object> recorded = used.record(decision, hasEffect(decision), host);
             // A client's new key counts as growth, unless its command shrinks the state or is exempt.
             return isInternal
-                    ? recorded
+                    ? used.withDirectReply(recorded)
                     : recorded.withGrowth(() ->
                             decision.events().isEmpty() || decision.growth().getAsInt() >= 0 ? 1 : -1);
         }
+    }
+
+    /** The events with which the host of entities maintains a stash or timers are no effect of the command. */
+    @SuppressWarnings("ReferenceEquality") // Only an event of the application is wrapped.
+    private boolean hasEffect(Decision<Object, Object> decision) {
+        return !decision.messages().isEmpty()
+                || decision.events().stream()
+                        .anyMatch(event -> entities.equals(EntityAddressing.NONE) || entities.unwrap(event) != event);
     }
 
     /** Looks up the key of {@code command}, whose message is {@code keyed}. Throws if it was used for a different command. */

@@ -1,18 +1,23 @@
 package org.uitto.replicated.internal.idempotency;
 
+import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.SizeLimit;
+import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.codec.ErrorReplies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.copy.TypeLayout;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.Step;
@@ -35,13 +40,18 @@ final class KeyHandler {
     /** The time after the first command during which a repeat waits for a reply that the effect has not sent. */
     private static final long LATE_REPLY_MILLIS = 60_000;
 
+    private static final String REPLY_SETTING = "uitto.replica.max-answer-bytes";
     private static final byte[] NO_REPLY = {};
 
     final KeyRemover remover;
     private final StateMachineContext context;
     private final Mailboxes<Object> mailboxes;
     private final long lifetimeMillis;
+    private final int maxCommandBytes;
+    private final SizeLimit replyLimit;
     private final ValueCodec codec;
+    private final KryoCodec kryo;
+    private final ErrorReplies errors;
 
     /** The replies that are not stored yet, oldest first. */
     private final Map<RowKey, CompletableFuture<Object>> awaited = new LinkedHashMap<>();
@@ -54,7 +64,22 @@ final class KeyHandler {
                 .config()
                 .getDuration(GroupKeys.EXPIRY_SETTING)
                 .toMillis();
+        this.maxCommandBytes = context.system()
+                .settings()
+                .config()
+                .getBytes(GroupKeys.COMMAND_SIZE_SETTING)
+                .intValue();
+        this.replyLimit = LargeMessages.get(context.system())
+                .atLeast(new SizeLimit(
+                        context.system()
+                                .settings()
+                                .config()
+                                .getBytes(REPLY_SETTING)
+                                .intValue(),
+                        REPLY_SETTING));
         this.codec = new ValueCodec(context.system());
+        this.kryo = KryoCodec.get(context.system());
+        this.errors = new ErrorReplies(context.system());
         this.remover = new KeyRemover(context, mailboxes, Math.max(1, lifetimeMillis / SWEEPS_PER_LIFETIME));
     }
 
@@ -65,7 +90,9 @@ final class KeyHandler {
         private final RowKey row;
         private final String entityId;
         private final @Nullable RecordingRef recorder;
+        private final FirstCommand first;
         private final long nowMillis = context.clock().getAsLong();
+        private final boolean hasFifthVersion = context.hasFifthVersion();
 
         /** Looks up the key. Throws if the command cannot be answered, because the key has been used. */
         Call(Rows rows, int slice, String entityId, KeyedCommand command) {
@@ -73,36 +100,48 @@ final class KeyHandler {
             this.row = KeyRows.keyOf(slice, entityId, command.key());
             this.entityId = entityId;
             byte[] stored = rows.get(row);
-            Optional<ActorRef<Object>> replyTo = ReplyTargets.of(command);
+            Object message = command.message();
+            this.recorder = ReplyTargets.of(command)
+                    .map(ref -> new RecordingRef(ref, directFormFor(command, ref)))
+                    .orElse(null);
             if (stored == null || KeyRemover.hasExpired(stored, nowMillis)) {
-                this.recorder = replyTo.map(RecordingRef::new).orElse(null);
-                this.keyed = new KeyedCall(
-                        command, recorder == null ? command.message() : recorder.insertInto(command.message()), null);
+                // The handler may change the command, so it is serialized now.
+                this.first = hasFifthVersion
+                        ? FirstCommand.of(
+                                kryo,
+                                command,
+                                withReplyTo(message, context.system().ignoreRef()),
+                                maxCommandBytes)
+                        : FirstCommand.ofFingerprint(command.fingerprint());
+                this.keyed = new KeyedCall(command, recorder == null ? message : withReplyTo(message, recorder), null);
                 return;
             }
-            Outcome first = Outcome.of(stored);
-            if (first.fingerprint() != command.fingerprint()) {
-                throw new ReplicationException.IdempotencyKeyReused(
-                        "This idempotency key was already used with a different command. Use a new key for each new command.");
-            }
-            this.recorder = null;
+            Outcome outcome = Outcome.of(stored);
+            this.first = outcome.command();
+            requireSame(first.compare(kryo, command));
             this.keyed = new KeyedCall(
-                    command,
-                    command.message(),
-                    replyTo.map(ref -> repeatReply(first, ref)).stream().toList());
+                    command, message, recorder == null ? List.of() : List.of(repeatReply(outcome, recorder)));
         }
 
-        private Step repeatReply(Outcome first, ActorRef<Object> replyTo) {
+        private Object withReplyTo(Object message, ActorRef<Object> other) {
+            return recorder == null ? message : TypeLayout.replacePart(message, recorder.original, other);
+        }
+
+        private Step repeatReply(Outcome outcome, RecordingRef replyTo) {
             CompletableFuture<Object> late = awaited.get(row);
-            if (first.reply().length > 0) {
+            if (outcome.reply().length > replyLimit.maxBytes() && isRemote(replyTo.original)) {
+                throw unanswerable(
+                        outcome, "its reply has " + outcome.reply().length + " bytes; " + replyLimit.inWords() + ".");
+            } else if (outcome.reply().length > 0) {
                 try {
-                    return new Step.Reply(replyTo, codec.readSingle(ByteString.fromArrayUnsafe(first.reply())));
+                    return new Step.Reply(
+                            replyTo.original, codec.readSingle(ByteString.fromArrayUnsafe(outcome.reply())));
                 } catch (CodecException e) {
-                    throw alreadyHandled("its reply cannot be deserialized: " + e.getMessage());
+                    throw unanswerable(outcome, "its reply cannot be deserialized: " + e.getMessage());
                 }
-            } else if (late == null || nowMillis - (first.expiresAtMillis() - lifetimeMillis) > LATE_REPLY_MILLIS) {
-                throw alreadyHandled(
-                        "no reply was stored. Only a reply from thenReply is committed with the events; see docs/guide/idempotency.md.");
+            } else if (late == null || nowMillis - (outcome.expiresAtMillis() - lifetimeMillis) > LATE_REPLY_MILLIS) {
+                throw unanswerable(
+                        outcome, "no reply was stored. Only a reply from thenReply is committed with the events.");
             }
             return new Step.Callback(
                     () -> {
@@ -111,31 +150,105 @@ final class KeyHandler {
                     false);
         }
 
-        /** Adds the row of the key to the decision of a first command. */
-        Decision<Object, Object> record(Decision<Object, Object> decision, RowHost host) {
+        /**
+         * Adds the row of the key to the decision of a first command.
+         *
+         * @param hasEffect whether the handler has persisted events or sent durable messages
+         */
+        Decision<Object, Object> record(Decision<Object, Object> decision, boolean hasEffect, RowHost host) {
             List<Step> steps = new ArrayList<>(decision.steps());
             byte[] reply = NO_REPLY;
             for (int i = 0; recorder != null && reply.length == 0 && i < steps.size(); i++) {
                 if (steps.get(i) instanceof Step.Reply step && recorder.isTargetOf(step)) {
-                    steps.set(i, new Step.Reply(recorder.original, step.message()));
                     reply = serialize(step.message());
+                    steps.set(
+                            i, new Step.Reply(recorder.original, asRepeated(step.message(), reply, recorder.original)));
                 }
             }
-            Outcome outcome =
-                    new Outcome(nowMillis + lifetimeMillis, keyed.command().fingerprint(), reply);
+            Outcome outcome = new Outcome(nowMillis + lifetimeMillis, first, hasEffect, reply);
             List<Change> changes = new ArrayList<>(2);
-            changes.add(new Change(row, outcome.toBytes()));
+            changes.add(new Change(row, outcome.toBytes(hasFifthVersion)));
             remover.onAdded(rows, row.slice(), entityId, outcome.expiresAtMillis())
                     .ifPresent(changes::add);
             if (recorder != null && reply.length == 0) {
-                storeLater(entityId, row, outcome, recorder.firstMessage);
+                storeLater(entityId, row, outcome, hasFifthVersion, recorder.firstMessage);
             }
             return new RowsChanged(changes).appendTo(decision.withSteps(steps), host);
+        }
+
+        /** Prepares the reply of an unstashed command, which does not pass through a proxy. */
+        Decision<Object, Object> withDirectReply(Decision<Object, Object> decision) {
+            RecordingRef replyTo = recorder;
+            return replyTo == null
+                    ? decision
+                    : decision.withSteps(decision.steps().stream()
+                            .map(step -> step instanceof Step.Reply reply
+                                            && reply.value() != null
+                                            && replyTo.isTargetOf(reply)
+                                    ? new Step.Reply(reply.replyTo(), replyTo.directForm.apply(reply.value()))
+                                    : step)
+                            .toList());
+        }
+    }
+
+    private static void requireSame(FirstCommand.Match match) {
+        switch (match) {
+            case SAME -> {}
+            case DIFFERENT ->
+                throw new ReplicationException.IdempotencyKeyReused(
+                        "This idempotency key was already used with a different command. Use a new key for each new command, and repeat a command unchanged.");
+            case DIFFERENT_CHECKSUM ->
+                throw new ReplicationException.IdempotencyKeyReused(
+                        "This idempotency key was already used with a command that has a different checksum. Use a new key for each new command."
+                                + " If this is a repeat and its classes have changed, do not send it with a new key: the first one was handled.");
+            case UNKNOWN ->
+                throw new GroupKeys.OutcomeUnknownException(
+                        "A command with this idempotency key was handled before, and the leader cannot tell whether this one repeats it:"
+                                + " their classes differ and the first is not stored or not readable here, or only one has a fingerprint."
+                                + " This one had no effect. Read the state before you send it with a new key; see docs/guide/idempotency.md.");
+        }
+    }
+
+    private static RuntimeException unanswerable(Outcome outcome, String problem) {
+        return outcome.hasEffect()
+                ? new ReplicationException.AlreadyHandled(
+                        "The command with this idempotency key has taken effect before, but " + problem
+                                + " See docs/guide/idempotency.md.")
+                : new GroupKeys.OutcomeUnknownException(
+                        "The command with this idempotency key has reached its handler before, but " + problem
+                                + " It may or may not have taken effect. Read the state before you send it with a new key; see docs/guide/idempotency.md.");
+    }
+
+    /** Returns how a reply to {@code replyTo} is sent without a proxy. Only the ask of a caller that describes its commands reads an {@code ErrorReply}. */
+    private UnaryOperator<Object> directFormFor(KeyedCommand command, ActorRef<Object> replyTo) {
+        return command instanceof KeyedCommand.Described
+                        && isRemote(replyTo)
+                        && ReplyTargets.isAsk(replyTo)
+                        && replyTo.path().name().startsWith(KeyedCommand.ASK_PREFIX)
+                ? errors::forDirectSend
+                : UnaryOperator.identity();
+    }
+
+    private static boolean isRemote(ActorRef<?> ref) {
+        return !ReplyTargets.isLocalAsk(ref) && ref.path().address().hasGlobalScope();
+    }
+
+    /** Returns a local caller's reply as its repeats will get it, because a serializer other than Kryo may change it. */
+    private Object asRepeated(Object reply, byte[] stored, ActorRef<Object> replyTo) {
+        try {
+            return isRemote(replyTo) || new Input(stored).readInt() == codec.kryoIdentifier()
+                    ? reply
+                    : codec.readSingle(ByteString.fromArrayUnsafe(stored));
+        } catch (CodecException e) {
+            return reply;
         }
     }
 
     /** Stores a reply in an entry of its own once it is sent, unless the key has gone by then. */
-    private void storeLater(String entityId, RowKey row, Outcome outcome, CompletableFuture<Object> reply) {
+    private void storeLater(
+            String entityId, RowKey row, Outcome first, boolean hasFifthVersion, CompletableFuture<Object> reply) {
+        long expiresAtMillis = first.expiresAtMillis(); // The callback must not retain the command.
+        long fingerprint = first.command().fingerprint();
         awaited.put(row, reply);
         if (awaited.size() > MAX_AWAITED_REPLIES) {
             awaited.remove(awaited.keySet().iterator().next());
@@ -143,11 +256,14 @@ final class KeyHandler {
         var unused = reply.thenAccept(message ->
                 mailboxes.execute(() -> mailboxes.addFirst(new KeyTask(entityId, List.of(row), rows -> {
                     awaited.remove(row, reply);
-                    return Schedule.in(rows, row.slice()) != null && Arrays.equals(rows.get(row), outcome.toBytes())
+                    byte[] stored = Schedule.in(rows, row.slice()) == null ? null : rows.get(row);
+                    Outcome outcome = stored == null ? null : Outcome.of(stored);
+                    return outcome != null
+                                    && outcome.expiresAtMillis() == expiresAtMillis
+                                    && outcome.command().fingerprint() == fingerprint
+                                    && outcome.reply().length == 0
                             ? List.of(new Change(
-                                    row,
-                                    new Outcome(outcome.expiresAtMillis(), outcome.fingerprint(), serialize(message))
-                                            .toBytes()))
+                                    row, outcome.withReply(serialize(message)).toBytes(hasFifthVersion)))
                             : List.of();
                 }))));
     }
@@ -159,10 +275,5 @@ final class KeyHandler {
             throw new IllegalStateException(
                     "The reply to a command with an idempotency key must be serializable: " + e.getMessage(), e);
         }
-    }
-
-    private static ReplicationException alreadyHandled(String problem) {
-        return new ReplicationException.AlreadyHandled(
-                "The command with this idempotency key has taken effect before, but " + problem);
     }
 }

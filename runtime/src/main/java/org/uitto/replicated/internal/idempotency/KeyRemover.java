@@ -117,7 +117,7 @@ final class KeyRemover {
     }
 
     static boolean hasExpired(byte @Nullable [] outcome, long nowMillis) {
-        return outcome != null && Outcome.of(outcome).expiresAtMillis() <= nowMillis;
+        return outcome != null && Outcome.expiryIn(outcome) <= nowMillis;
     }
 
     /** Returns the task that removes the next keys of an entity, whose other commands wait meanwhile; null if it has none. */

@@ -1,10 +1,13 @@
 package org.uitto.replicated.internal.idempotency;
 
+import static org.uitto.replicated.internal.effect.KeyedCommand.hash;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.machine.RowsChanged.Change;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.RowKind;
@@ -22,24 +25,46 @@ public final class KeyRows {
     private static final int KEY_BYTES = 16;
 
     /**
-     * The first command with a key. Layout: the two numbers (8 bytes each), then the reply.
+     * The first command with a key. Layout in protocol version 4: the expiry time and the fingerprint (8 bytes each), then the reply. In version 5
+     * the time has its sign bit set, and {@code hasEffect} and the rest of the command precede the reply.
      *
+     * @param hasEffect whether it is known to have stored events or messages
      * @param reply with its schemas; empty if there is none so far
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Outcome(long expiresAtMillis, long fingerprint, byte[] reply) {
-        static Outcome of(byte[] value) {
-            ByteBuffer buffer = ByteBuffer.wrap(value);
-            return new Outcome(
-                    buffer.getLong(), buffer.getLong(), Arrays.copyOfRange(value, buffer.position(), value.length));
+    record Outcome(long expiresAtMillis, FirstCommand command, boolean hasEffect, byte[] reply) {
+        static long expiryIn(byte[] value) {
+            return ByteBuffer.wrap(value).getLong() & Long.MAX_VALUE;
         }
 
-        byte[] toBytes() {
-            return ByteBuffer.allocate(2 * Long.BYTES + reply.length)
-                    .putLong(expiresAtMillis)
-                    .putLong(fingerprint)
-                    .put(reply)
-                    .array();
+        static Outcome of(byte[] value) {
+            long fingerprint = ByteBuffer.wrap(value).getLong(Long.BYTES);
+            boolean isOfFifthVersion = value[0] < 0;
+            Input input = new Input(value);
+            input.skip(2 * Long.BYTES);
+            boolean hasEffect = isOfFifthVersion && input.readBoolean();
+            FirstCommand command =
+                    isOfFifthVersion ? FirstCommand.read(fingerprint, input) : FirstCommand.ofFingerprint(fingerprint);
+            return new Outcome(
+                    expiryIn(value), command, hasEffect, Arrays.copyOfRange(value, input.position(), value.length));
+        }
+
+        Outcome withReply(byte[] late) {
+            return new Outcome(expiresAtMillis, command, hasEffect, late);
+        }
+
+        byte[] toBytes(boolean hasFifthVersion) {
+            Output output = new Output(64 + command.bytes().length + reply.length, -1);
+            output.writeBytes(ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(hasFifthVersion ? expiresAtMillis | Long.MIN_VALUE : expiresAtMillis)
+                    .putLong(command.fingerprint())
+                    .array());
+            if (hasFifthVersion) {
+                output.writeBoolean(hasEffect);
+                command.write(output);
+            }
+            output.writeBytes(reply);
+            return output.toBytes();
         }
     }
 
@@ -86,21 +111,19 @@ public final class KeyRows {
         return Arrays.copyOf(hash(entityId), ENTITY_BYTES);
     }
 
+    /** Returns whether {@code event} changes nothing but the rows of keys. */
+    public static boolean areChangedBy(Object event) {
+        return event instanceof RowsChanged changed
+                && changed.changes().stream()
+                        .map(change -> change.key().kind())
+                        .allMatch(kind -> kind.equals(OUTCOMES) || kind.equals(SCHEDULES));
+    }
+
     /** Returns an upper bound of the keys with this prefix. */
     static byte[] endOf(byte[] prefix) {
         byte[] end = Arrays.copyOf(prefix, ENTITY_BYTES + KEY_BYTES + 1);
         Arrays.fill(end, prefix.length, end.length, (byte) 0xFF);
         return end;
-    }
-
-    private static byte[] hash(String text) {
-        ByteBuffer chars = ByteBuffer.allocate(Character.BYTES * text.length());
-        chars.asCharBuffer().put(text); // An encoder would replace all unpaired surrogates by the same byte.
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(chars.array());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Idempotency keys need SHA-256, which this JVM lacks", e);
-        }
     }
 
     static Change removal(RowKey key) {

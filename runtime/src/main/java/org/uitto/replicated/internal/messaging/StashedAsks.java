@@ -6,6 +6,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.internal.codec.ErrorReplies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
@@ -22,10 +23,12 @@ public final class StashedAsks {
 
     private final StateMachineContext context;
     private final ValueCodec codec;
+    private final ErrorReplies errors;
 
     public StashedAsks(StateMachineContext context) {
         this.context = context;
         this.codec = new ValueCodec(context.system());
+        this.errors = new ErrorReplies(context.system());
     }
 
     /** Fails the ask that waits for {@code command}, if there is one. */
@@ -58,7 +61,14 @@ public final class StashedAsks {
         Step.Callback send = new Step.Callback(() -> messages.tell(reply.replyTo(), message, lengthBytes), false);
         List<Step> steps = new ArrayList<>(decision.steps());
         if (!(command instanceof KeyedCommand)) {
-            steps.set(steps.indexOf(reply), send);
+            int index = steps.indexOf(reply);
+            steps.set(index, send);
+            if (context.hasFifthVersion()
+                    && ReplyTargets.isAsk(reply.replyTo())
+                    && errors.forDirectSend(message) instanceof ErrorReplies.ErrorReply error) {
+                // An ask takes the first of the two that its release can read.
+                steps.add(index, new Step.Callback(() -> reply.replyTo().tell(error), false));
+            }
         } else if (lengthBytes > unchunkedLimit().maxBytes()) {
             steps.add(
                     send); // The reply stays, to be stored with the key. An ask takes one of the two, and remoting may

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.protocol;
 
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * The cause of a failure. It only refines a {@link ProxyInput.Failure}, which alone says whether the command can take
@@ -20,9 +21,14 @@ public enum ErrorCode {
     /** The idempotency key was used with another command. */
     KEY_REUSED(8),
     /** The command with this idempotency key has taken effect, and has no stored reply. */
-    ALREADY_HANDLED(9);
+    ALREADY_HANDLED(9),
+    /** The idempotency key was used, and it is unknown whether this command has taken effect. Release 0.4 reads it as {@link #ALREADY_HANDLED}. */
+    KEY_OUTCOME_UNKNOWN(10);
 
     private static final int TAG = 1;
+
+    /** The tag of a code that refines the other, which a client must not take for {@link #OTHER}. */
+    private static final int REFINED_TAG = 2;
 
     private final int number;
 
@@ -32,15 +38,20 @@ public enum ErrorCode {
 
     /** Returns the fields of a failure with this code. */
     public TaggedFields toFields() {
-        return new TaggedFields().addNumber(TAG, number);
+        return this == KEY_OUTCOME_UNKNOWN
+                ? ALREADY_HANDLED.toFields().addNumber(REFINED_TAG, number)
+                : new TaggedFields().addNumber(TAG, number);
     }
 
     /** Returns the code in the fields of a failure; {@link #OTHER} if it is unknown. */
     public static ErrorCode of(TaggedFields fields) {
-        long wanted = fields.number(TAG).orElse((long) OTHER.number);
-        return Arrays.stream(values())
-                .filter(code -> code.number == wanted)
-                .findFirst()
-                .orElse(OTHER);
+        return in(fields, REFINED_TAG).or(() -> in(fields, TAG)).orElse(OTHER);
+    }
+
+    private static Optional<ErrorCode> in(TaggedFields fields, int tag) {
+        return fields.number(tag)
+                .flatMap(wanted -> Arrays.stream(values())
+                        .filter(code -> code.number == wanted)
+                        .findFirst());
     }
 }

@@ -35,12 +35,28 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * @param acceptsChunks whether the group accepts chunked commands
      * @param lineage the lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or
      *     the proxy runs Uitto 0.1 or 0.2
+     * @param hasFifthVersion whether the group has agreed on protocol version 5
      */
     record LeaderInfo(
-            long term, Optional<String> contact, List<String> members, boolean acceptsChunks, Optional<Lineage> lineage)
+            long term,
+            Optional<String> contact,
+            List<String> members,
+            boolean acceptsChunks,
+            Optional<Lineage> lineage,
+            boolean hasFifthVersion)
             implements FromReplica {
         public LeaderInfo {
             members = List.copyOf(members);
+        }
+
+        /** Creates one for a group below protocol version 5. */
+        public LeaderInfo(
+                long term,
+                Optional<String> contact,
+                List<String> members,
+                boolean acceptsChunks,
+                Optional<Lineage> lineage) {
+            this(term, contact, members, acceptsChunks, lineage, false);
         }
 
         /** Creates one without a lineage. */

@@ -11,9 +11,12 @@ import java.util.function.BiConsumer;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.SizeLimit;
+import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.copy.TypeLayout;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
@@ -42,6 +45,7 @@ public final class CommandPacker {
 
     private int contextsBytes;
     private int maxCount = Integer.MAX_VALUE;
+    private boolean sendsDescriptions;
 
     /**
      * Creates a packer.
@@ -69,9 +73,24 @@ public final class CommandPacker {
             PendingCommand next = waiting.remove();
             addContext(chosen.size(), next.replyHandler().context());
             chosen.add(next);
-            commands.add(next.command());
+            commands.add(toSend(next.command()));
         }
         return new Packed(chosen, new LocalCommands(commands, takeContexts()));
+    }
+
+    /** Sets whether the group can read a {@link KeyedCommand.Described}. */
+    void sendDescriptions(boolean isReadable) {
+        sendsDescriptions = isReadable;
+    }
+
+    private Object toSend(Object command) {
+        if (sendsDescriptions) {
+            return command;
+        } else if (command instanceof Envelope envelope
+                && envelope.message() instanceof KeyedCommand.Described described) {
+            return TypeLayout.replacePart(envelope, described, described.plain());
+        }
+        return command instanceof KeyedCommand.Described described ? described.plain() : command;
     }
 
     /** Limits the number of commands in the next batches, in addition to the settings. */
@@ -156,7 +175,7 @@ public final class CommandPacker {
 
     private void append(PendingCommand command, SizeLimit maxSize) throws CodecException {
         int start = buffer.position();
-        codec.appendCommand(command.command(), buffer, home, maxSize);
+        codec.appendCommand(toSend(command.command()), buffer, home, maxSize);
         int lengthBytes = buffer.position() - start;
         if (lengthBytes > maxSize.maxBytes()) {
             throw new CodecException("The command has " + lengthBytes + " bytes; " + maxSize.inWords());

@@ -125,6 +125,11 @@ final class CommandQueue {
         maxCommandSize = messages.atLeast(packer.limit());
     }
 
+    /** Sends the descriptions of commands with keys, because the group has protocol version 5. */
+    void enableDescriptions() {
+        packer.sendDescriptions(true);
+    }
+
     void add(PendingCommand command) {
         waiting.add(command);
     }
@@ -471,6 +476,7 @@ final class CommandQueue {
         retries.addAll(discardEarlyIf(each -> true));
         latestTerm = 0;
         maxCommandSize = packer.limit();
+        packer.sendDescriptions(false);
         if (session.filter(id -> id > sharedIndex).isPresent()) {
             Stream.concat(retries.stream(), waiting.stream())
                     .filter(this::isOfThisSession)

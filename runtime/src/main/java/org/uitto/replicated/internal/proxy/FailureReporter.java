@@ -36,6 +36,7 @@ final class FailureReporter {
             case MEMORY_LIMIT -> new ReplicationException.MemoryLimitReached(failed.message());
             case KEY_REUSED -> new ReplicationException.IdempotencyKeyReused(failed.message());
             case ALREADY_HANDLED -> new ReplicationException.AlreadyHandled(failed.message());
+            case KEY_OUTCOME_UNKNOWN -> new ReplicationException.UnknownOutcome(failed.message());
             case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
         };
     }

@@ -381,6 +381,9 @@ public final class Proxy extends AbstractBehavior<Object> {
         if (leaders.supportsChunking()) {
             commands.enableChunking();
         }
+        if (info.hasFifthVersion()) {
+            commands.enableDescriptions();
+        }
         if (isLeader) {
             history.confirm(info, now());
             commands.onLeader(info.term());

@@ -1,9 +1,11 @@
 package org.uitto.replicated.internal.replica;
 
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -31,10 +33,19 @@ final class KnownLeader {
         this.limits = limits;
     }
 
-    /** Records that the group now accepts chunked messages, and notifies the proxies. */
-    void enableChunking() {
+    /**
+     * Records that the group now accepts chunked messages. Notifies the proxies of that, and later of protocol version 5.
+     *
+     * @param replica runs a task on the replica's thread
+     */
+    void enableChunking(Executor replica) {
         limits.enableChunking();
-        watch.onUpgraded(leaderIs());
+        LeaderInfo info = leaderIs();
+        watch.onUpgraded(info);
+        if (!info.hasFifthVersion()) {
+            setup.version()
+                    .whenAtLeast(ProtocolVersion.FIFTH, () -> replica.execute(() -> watch.onUpgraded(leaderIs())));
+        }
     }
 
     /** Sets the lineage that proxies receive together with the leader. */
@@ -101,6 +112,7 @@ final class KnownLeader {
                 leader.flatMap(setup.contactOf()),
                 setup.contacts().get(),
                 limits.isChunkingEnabled(),
-                Optional.of(lineage));
+                Optional.of(lineage),
+                setup.version().isAtLeast(ProtocolVersion.FIFTH));
     }
 }

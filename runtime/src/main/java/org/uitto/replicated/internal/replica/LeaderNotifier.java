@@ -23,7 +23,7 @@ final class LeaderNotifier {
 
     private final Set<ActorRef<ProxyInput>> proxies = new LinkedHashSet<>();
 
-    /** All proxies that have ever asked, until they are notified that the group accepts chunked messages. */
+    /** All proxies that have ever asked, until they are notified of protocol version 5. */
     private final Set<ActorRef<ProxyInput>> awaitingUpgrade = new LinkedHashSet<>();
 
     private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();
@@ -47,11 +47,13 @@ final class LeaderNotifier {
         }
     }
 
-    /** Notifies the proxies that the group now accepts chunked messages. */
+    /** Notifies the proxies that the group has a later protocol version. */
     void onUpgraded(LeaderInfo info) {
-        isUpgraded = true;
+        isUpgraded = info.hasFifthVersion();
         awaitingUpgrade.forEach(proxy -> send(proxy, info));
-        awaitingUpgrade.clear();
+        if (isUpgraded) {
+            awaitingUpgrade.clear();
+        }
     }
 
     /** Notifies the subscribers of a new leader. */

@@ -236,7 +236,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     }
 
     private void onChunkingEnabled() {
-        replica.leader.enableChunking();
+        replica.leader.enableChunking(replica::execute);
         replica.snapshots.allowAnySize();
     }
 

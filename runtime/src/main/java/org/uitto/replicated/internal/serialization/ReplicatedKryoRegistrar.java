@@ -20,7 +20,9 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.codec.ErrorReplies.ErrorReply;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
+import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
@@ -85,6 +87,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int MEMORY_REPORT = 510;
     private static final int TAGGED_STATUS = 511;
 
+    /** The tag of a leader's description. */
+    private static final int HAS_FIFTH_VERSION = 1;
+
     /** The tag of a status request. */
     private static final int WANTS_FIELDS = 1;
 
@@ -96,7 +101,14 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         ActorRefSerializer refs = registrations.actorRefs();
         KryoLimits limits = registrations.limits();
         MessageRegistry messages = new MessageRegistry(registrations);
-        registrations.register(KeyedCommand.class, 640);
+        registrations.register(KeyedCommand.Plain.class, 640);
+        registrations.register(KeyedCommand.Described.class, 641);
+        registrations.register(CommandDescription.class, 642);
+        messages.add(
+                ErrorReply.class,
+                643,
+                (output, reply) -> reply.write(output),
+                input -> ErrorReply.read(input, refs.system()));
         addCommands(messages, refs, limits);
         addSessions(messages, refs);
         addReads(messages, refs, limits);
@@ -132,6 +144,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                     TEXT.optional().write(output, info.contact());
                     TEXT.list(limits, 1).write(output, info.members());
                     info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
+                    new TaggedFields()
+                            .addFlag(HAS_FIFTH_VERSION, info.hasFifthVersion())
+                            .writeTrailing(output);
                 },
                 input -> {
                     PaddedNumber term = PaddedNumber.read(input);
@@ -140,7 +155,8 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                             TEXT.optional().read(input),
                             TEXT.list(limits, 1).read(input),
                             term.acceptsChunks(),
-                            term.hasLineage() ? Optional.of(LineageSerializer.read(input, limits)) : Optional.empty());
+                            term.hasLineage() ? Optional.of(LineageSerializer.read(input, limits)) : Optional.empty(),
+                            TaggedFields.readTrailing(input).flag(HAS_FIFTH_VERSION));
                 });
     }
 

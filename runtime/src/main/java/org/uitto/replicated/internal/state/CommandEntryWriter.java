@@ -4,6 +4,8 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
 import java.util.Optional;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.MessageRoom;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
@@ -11,6 +13,8 @@ import org.uitto.log.Payloads;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.idempotency.GroupKeys;
+import org.uitto.replicated.internal.idempotency.KeyRows;
 import org.uitto.replicated.internal.protocol.SessionReplyCache;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
@@ -20,6 +24,7 @@ final class CommandEntryWriter {
 
     private final ValueCodec codec;
     private final EventAndReplySizeLimits limits;
+    private final int maxEntryBytes;
     private final Output entry = new Output(256, -1);
 
     /** The schemas that are already logged in this term; see {@code PerTermEventSchemas}. */
@@ -28,9 +33,12 @@ final class CommandEntryWriter {
     /** The schemas of the written entry, if some are not logged yet. */
     private ClassShapes newSchemas = ClassShapes.NONE;
 
+    private int keyBytes;
+
     CommandEntryWriter(ValueCodec codec, EventAndReplySizeLimits limits) {
         this.codec = codec;
         this.limits = limits;
+        this.maxEntryBytes = KryoCodec.get(codec.system()).limits().maxMessageBytes() - MessageRoom.HEADER_BYTES;
     }
 
     /** Writes an entry, which replaces one that was not {@linkplain #propose proposed}, and returns its header. */
@@ -52,17 +60,33 @@ final class CommandEntryWriter {
         CommandEntry command = CommandEntry.of(origin, timeMillis, reply, isReplyLarge);
         command.write(entry);
         SizeLimit limit = limits.events();
+        keyBytes = 0;
         for (Object event : events) {
-            if (entry.position() <= limit.maxBytes()) { // Once over the limit, the entry is rejected anyway.
+            if (lengthBytes() > limit.maxBytes()) {
+                break; // The entry is rejected anyway.
+            } else if (limits.isChunkingEnabled() && KeyRows.areChangedBy(event)) {
+                int start = entry.position();
+                codec.append(event, entry, keyLimit(limit));
+                keyBytes += entry.position() - start;
+            } else {
                 codec.append(event, entry, limit);
             }
         }
         return command;
     }
 
-    /** Returns the size of the written entry. */
+    /** A key's row holds a reply and a command. The entry must still fit into a message. */
+    private SizeLimit keyLimit(SizeLimit ofReply) {
+        long wantedBytes = (long) ofReply.maxBytes() + GroupKeys.MAX_COMMAND_BYTES;
+        int freeBytes = maxEntryBytes - entry.position();
+        return wantedBytes <= freeBytes
+                ? new SizeLimit((int) wantedBytes, ofReply.setting())
+                : new SizeLimit(Math.max(1, freeBytes), MessageRoom.MESSAGE_SIZE);
+    }
+
+    /** Returns the size of the written entry, without the rows of idempotency keys, which do not count towards the limit. */
     int lengthBytes() {
-        return entry.position();
+        return entry.position() - keyBytes;
     }
 
     /** Adds the written entry, whose header is {@code written}, to {@code proposals}, and returns its size. */

@@ -14,6 +14,7 @@ import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
@@ -142,6 +143,8 @@ final class CommandProposer<Command, Event, State> {
             rejection = new Rejection(ErrorCode.KEY_REUSED, String.valueOf(e.getMessage()));
         } catch (ReplicationException.AlreadyHandled e) {
             rejection = new Rejection(ErrorCode.ALREADY_HANDLED, String.valueOf(e.getMessage()));
+        } catch (GroupKeys.OutcomeUnknownException e) {
+            rejection = new Rejection(ErrorCode.KEY_OUTCOME_UNKNOWN, String.valueOf(e.getMessage()));
         } catch (ReplicationException.OutboxFull e) {
             rejection = new Rejection(ErrorCode.OUTBOX_FULL, String.valueOf(e.getMessage()));
         } catch (CodecException | RoundTripCheck.RoundTripException e) {

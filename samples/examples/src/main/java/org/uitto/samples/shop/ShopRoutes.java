@@ -73,11 +73,14 @@ final class ShopRoutes extends AllDirectives {
             EntityRef<Cart.Command> cart, Function<ActorRef<StatusReply<Cart.Summary>>, Cart.Command> command) {
         return optionalHeaderValueByName(
                 "Idempotency-Key",
-                key -> onSuccess(
+                key -> extractRequest(request -> onSuccess(
                         key.isPresent()
-                                ? cart.withIdempotencyKey(key.get()).askWithStatus(command, TIMEOUT)
+                                ? cart.withIdempotencyKey(key.get())
+                                        .withFingerprint(request.method().value() + " "
+                                                + request.getUri().toRelative())
+                                        .askWithStatus(command, TIMEOUT)
                                 : cart.askWithStatus(command, TIMEOUT),
-                        this::json));
+                        this::json)));
     }
 
     private Route json(Object value) {

@@ -1,0 +1,242 @@
+package org.uitto.replicated.internal.codec;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.remote.serialization.ThrowableNotSerializableException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.ClassFields;
+
+/**
+ * Serializes an exception that has no serializer: its class name, its message, its causes, and the fields of the application's classes.
+ * Reading runs no constructor of the exception's class, and leaves the stack trace empty. Thread-safe.
+ *
+ * <p>Layout: the class name, the message, the optional cause, the count of fields, and for each its name and, after their length, the bytes of
+ * its value. A value is a kind (1 byte) followed by nothing for null, a {@link StoredValue}, the name of an enum constant, or the fields of a record.
+ */
+final class ExceptionCodec {
+    private static final Logger LOG = LoggerFactory.getLogger(ExceptionCodec.class);
+    private static final int MAX_DEPTH = 8;
+
+    private static final byte NULL = 0;
+    private static final byte VALUE = 1;
+    private static final byte CONSTANT = 2;
+    private static final byte RECORD = 3;
+
+    private final KryoCodec kryo;
+    private final ClassLoader classLoader;
+
+    ExceptionCodec(ActorSystem<?> system) {
+        this.kryo = KryoCodec.get(system);
+        this.classLoader = system.dynamicAccess().classLoader();
+    }
+
+    /** Returns Pekko's substitute for an exception that cannot be serialized. */
+    static Throwable substituteFor(Throwable exception) {
+        return exception instanceof ThrowableNotSerializableException
+                ? exception
+                : new ThrowableNotSerializableException(
+                        Objects.requireNonNullElse(exception.getMessage(), "null"),
+                        exception.getClass().getName(),
+                        null);
+    }
+
+    static boolean isCopyOf(Throwable original, @Nullable Object copy) {
+        return copy instanceof Throwable other
+                && other.getClass() == original.getClass()
+                && Objects.equals(other.getMessage(), original.getMessage());
+    }
+
+    /** @throws IllegalArgumentException with the reason, if the exception would not be read back as it is */
+    byte[] write(Throwable exception) {
+        return write(exception, 0);
+    }
+
+    private byte[] write(Throwable exception, int depth) {
+        try {
+            Output output = new Output(256, -1);
+            output.writeString(exception.getClass().getName());
+            output.writeString(ownMessageOf(exception));
+            Throwable cause = depth < MAX_DEPTH ? exception.getCause() : null;
+            output.writeBoolean(cause != null);
+            if (cause != null) {
+                output.writeBytes(writeCause(cause, depth + 1));
+            }
+            writeFields(output, fieldsOf(exception.getClass()), exception, 0);
+            if (!isCopyOf(exception, read(new Input(output.toBytes()), 0))) {
+                throw new IllegalArgumentException("its message depends on a field that is not serialized");
+            }
+            return output.toBytes();
+        } catch (Throwable e) {
+            throw new IllegalArgumentException(
+                    ApplicationExceptionPolicy.contain(e).getMessage(), e);
+        }
+    }
+
+    private byte[] writeCause(Throwable cause, int depth) {
+        try {
+            return write(cause, depth);
+        } catch (IllegalArgumentException e) {
+            return write(substituteFor(cause), depth);
+        }
+    }
+
+    private void writeFields(Output output, List<Field> fields, Object owner, int depth)
+            throws KryoSerializationException {
+        output.writeVarInt(fields.size(), true);
+        for (Field field : fields) {
+            Output value = new Output(64, -1);
+            writeValue(value, field.getType(), ClassFields.read(field, owner), depth);
+            output.writeString(field.getName());
+            output.writeVarInt(value.position(), true);
+            output.writeBytes(value.toBytes());
+        }
+    }
+
+    private void writeValue(Output output, Class<?> declared, @Nullable Object value, int depth)
+            throws KryoSerializationException {
+        if (value == null) {
+            output.writeByte(NULL);
+        } else if (declared.isEnum() && !kryo.isRegistered(declared)) {
+            output.writeByte(CONSTANT);
+            output.writeString(((Enum<?>) value).name());
+        } else if (declared.isRecord() && !kryo.isRegistered(declared) && depth < MAX_DEPTH) {
+            output.writeByte(RECORD);
+            writeFields(output, ClassFields.of(declared), value, depth + 1);
+        } else {
+            output.writeByte(VALUE);
+            output.writeBytes(StoredValue.of(kryo.rest(value)).toBytes());
+        }
+    }
+
+    /** Returns the message that the constructor got, which an overriding {@code getMessage} may extend. */
+    private static @Nullable String ownMessageOf(Throwable exception) throws Throwable {
+        Class<?> type = exception.getClass();
+        if (ClassFields.isJdk(type)) {
+            return exception.getMessage();
+        }
+        while (!ClassFields.isJdk(type.getSuperclass())) {
+            type = type.getSuperclass();
+        }
+        return (String) MethodHandles.privateLookupIn(type, MethodHandles.lookup())
+                .findSpecial(Throwable.class, "getMessage", MethodType.methodType(String.class), type)
+                .invoke(exception);
+    }
+
+    private static List<Field> fieldsOf(Class<?> type) {
+        for (Class<?> base = ClassFields.jdkBase(type); base != Throwable.class; base = base.getSuperclass()) {
+            if (Arrays.stream(base.getDeclaredFields())
+                    .anyMatch(field -> !Modifier.isStatic(field.getModifiers()) && ClassFields.isSerialized(field))) {
+                throw new IllegalArgumentException("the fields of " + base.getName() + " are not accessible");
+            }
+        }
+        return ClassFields.of(type).stream().filter(ClassFields::isSerialized).toList();
+    }
+
+    /** Returns the exception; empty if this process lacks its class, or cannot read its fields. */
+    Optional<Throwable> read(Input input) {
+        try {
+            return Optional.of(read(input, 0));
+        } catch (Throwable e) {
+            LOG.debug("Cannot deserialize the exception of a reply", ApplicationExceptionPolicy.contain(e));
+            return Optional.empty();
+        }
+    }
+
+    private Throwable read(Input input, int depth) throws Exception {
+        String name = input.readString();
+        String message = input.readString();
+        Throwable cause = input.readBoolean() && depth < MAX_DEPTH ? read(input, depth + 1) : null;
+        Map<String, Input> values = readFields(input);
+        Class<? extends Throwable> type;
+        try {
+            type = Class.forName(name, false, classLoader).asSubclass(Throwable.class);
+        } catch (ClassNotFoundException e) {
+            return new ThrowableNotSerializableException(Objects.requireNonNullElse(message, "null"), name, cause);
+        }
+        List<Field> fields = fieldsOf(type);
+        Throwable exception = create(type, message, cause);
+        for (Field field : fields) {
+            Input value = values.get(field.getName());
+            if (value != null) {
+                field.set(exception, readValue(value, field.getType(), 0));
+            }
+        }
+        return exception;
+    }
+
+    private static Map<String, Input> readFields(Input input) {
+        Map<String, Input> values = new HashMap<>();
+        for (int left = input.readVarInt(true); left > 0; left--) {
+            String name = input.readString();
+            int length = input.readVarInt(true);
+            int start = input.position();
+            input.skip(length);
+            if (values.put(name, new Input(input.getBuffer(), start, length)) != null) {
+                throw new IllegalArgumentException("it has two fields with the name " + name);
+            }
+        }
+        return values;
+    }
+
+    private @Nullable Object readValue(Input input, Class<?> declared, int depth) throws Exception {
+        byte kind = input.readByte();
+        if (kind == CONSTANT) {
+            String name = input.readString();
+            return Arrays.stream(declared.getEnumConstants())
+                    .filter(constant -> ((Enum<?>) constant).name().equals(name))
+                    .findFirst()
+                    .orElseThrow();
+        } else if (kind == RECORD && depth < MAX_DEPTH) {
+            Map<String, Input> values = readFields(input);
+            List<@Nullable Object> arguments = new ArrayList<>();
+            for (RecordComponent component : declared.getRecordComponents()) {
+                arguments.add(readValue(
+                        Objects.requireNonNull(values.get(component.getName())), component.getType(), depth + 1));
+            }
+            Constructor<?> canonical = declared.getDeclaredConstructor(Arrays.stream(declared.getRecordComponents())
+                    .map(RecordComponent::getType)
+                    .toArray(Class<?>[]::new));
+            canonical.setAccessible(true);
+            return canonical.newInstance(arguments.toArray());
+        }
+        return kind == NULL
+                ? null
+                : StoredValue.ofBytes(input.readBytes(input.limit() - input.position()), kryo)
+                        .value(kryo);
+    }
+
+    /** Runs only a constructor of {@code Throwable}. The compiler refuses to link to the factory, which the JDK exports for serializers. */
+    private static Throwable create(
+            Class<? extends Throwable> type, @Nullable String message, @Nullable Throwable cause)
+            throws ReflectiveOperationException {
+        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+        Constructor<?> constructor =
+                (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                        .invoke(
+                                factory.getMethod("getReflectionFactory").invoke(null),
+                                type,
+                                Throwable.class.getDeclaredConstructor(
+                                        String.class, Throwable.class, boolean.class, boolean.class));
+        return type.cast(constructor.newInstance(message, cause, true, false));
+    }
+}

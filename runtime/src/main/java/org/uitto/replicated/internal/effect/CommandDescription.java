@@ -1,0 +1,26 @@
+package org.uitto.replicated.internal.effect;
+
+import java.util.List;
+import java.util.Set;
+import org.uitto.kryo.KryoCodec;
+
+/**
+ * The {@link CommandDigest} of a command with an idempotency key. The caller computes it, because serialization may change a value, and
+ * the leader may have other classes.
+ *
+ * @param classId the Kryo id of the command's class; -1 if it has none
+ * @param isSupplied whether the caller has supplied the command's fingerprint
+ */
+public record CommandDescription(
+        long content, long classes, int classId, boolean isSupplied, List<Integer> removed, List<Integer> unordered) {
+    public static CommandDescription of(KryoCodec codec, Object command, boolean isSupplied) {
+        CommandDigest digest = new CommandDigest(codec, command, Set.of(), Set.of());
+        return new CommandDescription(
+                digest.content(),
+                digest.classes(),
+                CommandDigest.idOf(codec, command),
+                isSupplied,
+                digest.removedPlaces(),
+                digest.unorderedPlaces());
+    }
+}

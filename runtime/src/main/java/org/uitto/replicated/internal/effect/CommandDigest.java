@@ -1,0 +1,343 @@
+package org.uitto.replicated.internal.effect;
+
+import static org.uitto.kryo.internal.StructuralChecksum.combine;
+import static org.uitto.kryo.internal.StructuralChecksum.ofText;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Date;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.Formerly;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Removed;
+import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.CollectionContents;
+import org.uitto.kryo.internal.ProtobufMessages;
+import org.uitto.kryo.internal.ScalaClasses;
+import org.uitto.kryo.internal.StructuralChecksum;
+import scala.Option;
+import scala.math.ScalaNumber;
+
+/**
+ * Computes what tells one command from another, alike in every JVM. Results are stored, so the algorithm must not change.
+ *
+ * <p>The content is unaffected by most class changes: a class counts by its Kryo id, a field or constant by its first name, and a field
+ * not at all while it has the value that old data reads as. Actor references do not count. The order of elements counts, except in a set
+ * or map whose declared type promises none. A <em>place</em> is the hash of a class, one of its fields, and a nesting depth in that field.
+ */
+public final class CommandDigest {
+    /** The names of the sets and maps that keep the order of insertion. */
+    private static final Pattern ORDERED_TYPE =
+            Pattern.compile("\\b(Linked(Hash)?(Set|Map)|Sequenced(Set|Map)|List(Set|Map)|SeqMap|VectorMap)\\b");
+
+    private static final List<Object> EMPTY = List.of(
+            Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty(), Option.empty());
+
+    /** @param absent the value of a primitive field that was not stored */
+    private record Property(
+            Field field, long name, @Nullable Object absent, boolean isDeclaredOrdered) {}
+
+    /** @param definition a hash of the names and types in the class */
+    private record Description(List<Property> properties, List<String> removed, long definition) {}
+
+    /** The classes that the declarations of a command and of its sealed supertypes name, and a hash of their definitions. */
+    private record Family(Set<Class<?>> classes, long definition) {}
+
+    private static final ClassValue<Description> DESCRIPTIONS = new ClassValue<>() {
+        @Override
+        protected Description computeValue(Class<?> type) {
+            return describe(type);
+        }
+    };
+
+    private static final ClassValue<Family> FAMILIES = new ClassValue<>() {
+        @Override
+        protected Family computeValue(Class<?> type) {
+            Set<Class<?>> classes = new HashSet<>();
+            collect(type, classes);
+            return new Family(classes, definitionOf(classes));
+        }
+    };
+
+    private final KryoCodec codec;
+    private final Set<Integer> removed;
+    private final Set<Integer> unordered;
+    private final Set<Integer> foundRemoved = new TreeSet<>();
+    private final Set<Integer> foundUnordered = new TreeSet<>();
+    private final Family family;
+    private final Set<Class<?>> otherClasses = new HashSet<>();
+
+    /** The depths of the objects that enclose the current one, to detect cycles. */
+    private final IdentityHashMap<Object, Integer> enclosing = new IdentityHashMap<>(4);
+
+    private final long content;
+
+    /**
+     * Digests {@code command}.
+     *
+     * @param removed the places whose values do not count
+     * @param unordered the places where the order of elements does not count
+     */
+    public CommandDigest(KryoCodec codec, Object command, Set<Integer> removed, Set<Integer> unordered) {
+        this.codec = codec;
+        this.removed = removed;
+        this.unordered = unordered;
+        this.family = FAMILIES.get(command.getClass());
+        this.content = digest(command, 0, false, true);
+    }
+
+    /** Returns the hash of the command's values. */
+    public long content() {
+        return content;
+    }
+
+    /** Returns a hash that differs between versions of the command's classes. */
+    public long classes() {
+        return family.definition + definitionOf(otherClasses);
+    }
+
+    /** Returns the places of the fields that the command's classes declare as {@link Removed}. */
+    public List<Integer> removedPlaces() {
+        return List.copyOf(foundRemoved);
+    }
+
+    /** Returns the places of its collections without an order, which a serializer may read as lists. */
+    public List<Integer> unorderedPlaces() {
+        return List.copyOf(foundUnordered);
+    }
+
+    /** Returns the Kryo id of the class of {@code value}; -1 if it has none. */
+    public static int idOf(KryoCodec codec, Object value) {
+        try {
+            return codec.isRegistered(value.getClass()) ? codec.idOf(value) : -1;
+        } catch (KryoSerializationException e) {
+            return -1;
+        }
+    }
+
+    /** @param isLoose whether the declared type allows both lists and sets */
+    private long digest(@Nullable Object value, long place, boolean isDeclaredOrdered, boolean isLoose) {
+        if (value == null || isIgnored(value)) {
+            return 0;
+        } else if (value instanceof String text) {
+            return ofText(text);
+        } else if (value instanceof Long || value instanceof Integer || value instanceof Short) {
+            return combine(1, ((Number) value).longValue());
+        } else if (value instanceof Enum<?> constant) {
+            return combine(identify(constant, constant.getDeclaringClass()), nameOf(constant));
+        }
+        byte[] bytes = StructuralChecksum.bytesOf(value);
+        if (bytes != null) {
+            Class<?> type = value.getClass();
+            return ofBytes(ProtobufMessages.isMessage(type) ? identify(value, type) : 2, ByteBuffer.wrap(bytes));
+        }
+        Integer depth = enclosing.putIfAbsent(value, enclosing.size());
+        if (depth != null) {
+            return combine(3, enclosing.size() - depth);
+        }
+        CollectionContents contents = CollectionContents.of(value);
+        long sum = contents == null ? ofObject(value) : ofItems(value, contents, place, isDeclaredOrdered, isLoose);
+        enclosing.remove(value);
+        return sum;
+    }
+
+    private static boolean isIgnored(Object value) {
+        return value instanceof ActorRef
+                || value instanceof org.apache.pekko.actor.ActorRef
+                || value instanceof ClassicActorSystemProvider
+                || value.getClass().isHidden();
+    }
+
+    private long ofItems(
+            Object container, CollectionContents contents, long place, boolean isDeclaredOrdered, boolean isLoose) {
+        boolean isSet = container instanceof Set || contents.isHashed();
+        boolean hasOrder = contents.isOrdered()
+                && (isDeclaredOrdered || (!contents.isMap() && (!isSet || isLoose)))
+                && !unordered.contains(Long.hashCode(place));
+        long inner = combine(place, 1);
+        long sum = 0;
+        int count = 0;
+        for (Object item : contents.items()) {
+            long each = digest(contents.keyOf(item), inner, isDeclaredOrdered, false);
+            if (contents.isMap()) {
+                Object value = ((Map.Entry<?, ?>) item).getValue();
+                each = combine(each, digest(value, combine(place, 2), isDeclaredOrdered, false));
+            }
+            sum += combine(combine(hasOrder ? count : 0, 4), each);
+            count++;
+        }
+        if (!hasOrder && count > 1 && !contents.isMap()) {
+            foundUnordered.add(Long.hashCode(place));
+        }
+        return combine(contents.isMap() ? 5 : 6, sum);
+    }
+
+    private long ofObject(Object value) {
+        Class<?> type = value.getClass();
+        if (type.isArray()) {
+            long sum = 7;
+            for (int i = 0; i < Array.getLength(value); i++) {
+                sum = combine(sum, digest(Array.get(value, i), 0, false, false));
+            }
+            return sum;
+        } else if (ClassFields.isJdk(type) || value instanceof ScalaNumber) { // Scala's numbers have caches.
+            return ofLibraryValue(value);
+        }
+        long identity = identify(value, type);
+        Description description = DESCRIPTIONS.get(type);
+        description.removed.forEach(name -> foundRemoved.add(Long.hashCode(combine(identity, ofText(name)))));
+        long sum = ofText(ScalaClasses.nameOf(value));
+        for (Property property : description.properties) {
+            Object part = ClassFields.read(property.field, value);
+            long place = combine(identity, property.name);
+            if (!isAbsent(part, property) && !isRemoved(identity, property)) {
+                boolean isLoose = property.field.getType().isAssignableFrom(Collection.class);
+                sum += combine(place, digest(part, place, property.isDeclaredOrdered, isLoose));
+            }
+        }
+        return combine(identity, sum);
+    }
+
+    private static boolean isAbsent(@Nullable Object part, Property property) {
+        if (property.absent != null) {
+            return property.absent.equals(part);
+        }
+        return part == null || isIgnored(part) || EMPTY.stream().anyMatch(empty -> empty.equals(part));
+    }
+
+    private boolean isRemoved(long identity, Property property) {
+        return !removed.isEmpty()
+                && removed.contains(Long.hashCode(combine(identity, ofText(property.field.getName()))));
+    }
+
+    @SuppressWarnings("JavaUtilDate")
+    private static long ofLibraryValue(Object value) {
+        if (value instanceof Double number) {
+            return combine(8, Double.doubleToLongBits(number));
+        } else if (value instanceof ByteBuffer buffer) {
+            return ofBytes(2, buffer.duplicate());
+        } else if (value instanceof Date date && date.getClass().getSimpleName().equals("Timestamp")) {
+            return combine(9, ofText(date.toInstant().toString()));
+        }
+        return combine(10, StructuralChecksum.ofJdkValue(value));
+    }
+
+    private static long ofBytes(long start, ByteBuffer bytes) {
+        long sum = combine(start, bytes.remaining());
+        while (bytes.hasRemaining()) {
+            sum = combine(sum, bytes.get());
+        }
+        return sum;
+    }
+
+    /** Returns what stands for the class of {@code value} in the content. */
+    private long identify(Object value, Class<?> type) {
+        if (!family.classes.contains(type)) {
+            otherClasses.add(type);
+        }
+        int id = idOf(codec, value);
+        return id < 0 ? ofText(type.getName()) : combine(11, id);
+    }
+
+    private static long nameOf(Enum<?> constant) {
+        for (Property property : DESCRIPTIONS.get(constant.getDeclaringClass()).properties) {
+            if (property.field.getName().equals(constant.name())) {
+                return property.name;
+            }
+        }
+        return ofText(constant.name());
+    }
+
+    private static Description describe(Class<?> type) {
+        List<Field> fields = type.isEnum()
+                ? Arrays.stream(type.getDeclaredFields())
+                        .filter(Field::isEnumConstant)
+                        .toList()
+                : StructuralChecksum.serializedFields(type);
+        List<Property> properties = new ArrayList<>();
+        long definition = 0;
+        for (Field field : fields) {
+            String declared = field.getGenericType().getTypeName();
+            properties.add(new Property(
+                    field,
+                    firstNameOf(field, fields),
+                    field.getType().isPrimitive() ? Array.get(Array.newInstance(field.getType(), 1), 0) : null,
+                    ORDERED_TYPE.matcher(declared).find()));
+            definition += combine(ofText(field.getName()), ofText(declared));
+        }
+        Removed removed = type.getAnnotation(Removed.class);
+        return new Description(
+                properties,
+                removed == null ? List.of() : List.of(removed.value()),
+                combine(ofText(type.getName()), definition));
+    }
+
+    /** Returns the hash of the first former name, unless another field has that name. One of a superclass may have the same name. */
+    private static long firstNameOf(Field field, List<Field> all) {
+        String first = formerNameOf(field);
+        List<Field> others = all.stream().filter(other -> !other.equals(field)).toList();
+        boolean isTaken = others.stream()
+                .anyMatch(other ->
+                        other.getName().equals(first) || formerNameOf(other).equals(first));
+        long namesakes = all.subList(0, all.indexOf(field)).stream()
+                .filter(other -> other.getName().equals(field.getName()))
+                .count();
+        return ofText(isTaken ? field.getName() : first) + namesakes;
+    }
+
+    private static String formerNameOf(Field field) {
+        Formerly formerly = field.getAnnotation(Formerly.class);
+        return formerly == null || formerly.value().length == 0 ? field.getName() : formerly.value()[0];
+    }
+
+    private static long definitionOf(Set<Class<?>> classes) {
+        long sum = 0;
+        for (Class<?> type : classes) {
+            sum += DESCRIPTIONS.get(type).definition;
+        }
+        return sum;
+    }
+
+    private static void collect(@Nullable Type declared, Set<Class<?>> found) {
+        List<Type> next = new ArrayList<>();
+        if (declared instanceof ParameterizedType generic && generic.getRawType() != ActorRef.class) {
+            next.add(generic.getRawType());
+            next.addAll(List.of(generic.getActualTypeArguments()));
+        } else if (declared instanceof GenericArrayType array) {
+            next.add(array.getGenericComponentType());
+        } else if (declared instanceof WildcardType wildcard) {
+            next.addAll(List.of(wildcard.getUpperBounds()));
+        } else if (declared instanceof Class<?> type && type.isArray()) {
+            next.add(type.getComponentType());
+        } else if (declared instanceof Class<?> type && !ClassFields.isJdk(type) && found.add(type)) {
+            next.add(type.getSuperclass());
+            next.addAll(List.of(type.getInterfaces()));
+            next.addAll(List.of(Objects.requireNonNullElse(type.getPermittedSubclasses(), new Class<?>[0])));
+            DESCRIPTIONS.get(type).properties.forEach(property -> next.add(property.field.getGenericType()));
+        }
+        next.forEach(each -> collect(each, found));
+    }
+}

@@ -1,0 +1,153 @@
+package org.uitto.replicated.internal.codec;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import com.typesafe.config.ConfigFactory;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.StatusReply;
+import org.apache.pekko.remote.serialization.ThrowableNotSerializableException;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+class ErrorRepliesTest {
+    private static final ActorSystem<Void> SYSTEM =
+            ActorSystem.create(Behaviors.empty(), "errors", ConfigFactory.defaultReference());
+
+    private final ValueCodec codec = new ValueCodec(SYSTEM);
+
+    enum Reason {
+        BALANCE,
+        LIMIT
+    }
+
+    record Amount(long cents, Reason reason) {}
+
+    static class Refused extends IllegalStateException {
+        final Reason reason;
+
+        Refused(Reason reason, Throwable cause) {
+            super("refused", cause);
+            this.reason = reason;
+        }
+
+        @Override
+        public String getMessage() {
+            return super.getMessage() + " because of " + reason;
+        }
+    }
+
+    static final class Overdrawn extends Refused {
+        final long cents;
+        final List<String> accounts = List.of("a", "b");
+        final Amount missing = new Amount(7, Reason.LIMIT);
+
+        Overdrawn(long cents, Throwable cause) {
+            super(Reason.BALANCE, cause);
+            this.cents = cents;
+        }
+    }
+
+    static final class Opaque extends RuntimeException {
+        final Thread thread = Thread.currentThread();
+
+        Opaque() {
+            super("opaque");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        SYSTEM.terminate();
+    }
+
+    private Throwable read(byte[] bytes) throws Exception {
+        return ((StatusReply<?>) codec.readSingle(ByteString.fromArray(bytes))).getError();
+    }
+
+    private byte[] write(Throwable exception) throws Exception {
+        return codec.write(List.of(StatusReply.error(exception)));
+    }
+
+    @Test
+    void anExceptionKeepsItsClassMessageFieldsAndCauses() throws Exception {
+        Overdrawn copy = assertInstanceOf(
+                Overdrawn.class,
+                read(write(new Overdrawn(50, new RuntimeException("outer", new SQLException("inner"))))));
+
+        assertEquals("refused because of BALANCE", copy.getMessage());
+        assertEquals(
+                List.of(50L, Reason.BALANCE, List.of("a", "b"), new Amount(7, Reason.LIMIT)),
+                List.of(copy.cents, copy.reason, copy.accounts, copy.missing));
+        assertEquals("java.lang.RuntimeException: outer", String.valueOf(copy.getCause()));
+        assertEquals(
+                "java.sql.SQLException",
+                assertInstanceOf(
+                                ThrowableNotSerializableException.class,
+                                Objects.requireNonNull(copy.getCause()).getCause())
+                        .originalClassName());
+    }
+
+    @Test
+    void exceptionsOfTheJdkAndOfPekkoAreKept() throws Exception {
+        for (Throwable each : List.of(
+                new NoSuchElementException(),
+                new IllegalArgumentException("bad"),
+                new TimeoutException("late"),
+                new StatusReply.ErrorMessage("text"))) {
+            assertEquals(each.toString(), read(write(each)).toString());
+        }
+    }
+
+    @Test
+    void anExceptionThatWouldLoseAFieldIsReplaced() throws Exception {
+        assertEquals(
+                "opaque",
+                assertInstanceOf(ThrowableNotSerializableException.class, read(write(new Opaque())))
+                        .originalMessage());
+    }
+
+    @Test
+    void onlyAKnownExceptionClassIsInstantiated() throws Exception {
+        String bytes = new String(write(new IllegalStateException("bad")), StandardCharsets.ISO_8859_1);
+
+        for (String other : List.of("java.lang.AbstractStringBuilder", "java.lang.MissingStateException")) {
+            String name = other.substring(0, other.length() - 1) + (char) (other.charAt(other.length() - 1) | 0x80);
+            String changed = bytes.replaceFirst("java.lang.IllegalStateExceptio.", name);
+            assertInstanceOf(
+                    ThrowableNotSerializableException.class, read(changed.getBytes(StandardCharsets.ISO_8859_1)));
+        }
+    }
+
+    /** Earlier releases pass the bytes to Pekko. */
+    @Test
+    void pekkoAloneReadsItsSubstitute() throws Exception {
+        Serialization serialization = SerializationExtension.get(SYSTEM);
+        StatusReply<?> reply = StatusReply.error(new IllegalStateException("bad"));
+        Serializer serializer = serialization.findSerializerFor(reply);
+
+        Object copy = serialization
+                .deserialize(
+                        new ErrorReplies(SYSTEM).toBinary(serializer, reply),
+                        serializer.identifier(),
+                        Serializers.manifestFor(serializer, reply))
+                .get();
+
+        assertEquals(
+                "bad",
+                assertInstanceOf(ThrowableNotSerializableException.class, ((StatusReply<?>) copy).getError())
+                        .originalMessage());
+    }
+}

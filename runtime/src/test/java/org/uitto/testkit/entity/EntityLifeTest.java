@@ -1,5 +1,6 @@
 package org.uitto.testkit.entity;
 
+import static java.util.Collections.nCopies;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -85,7 +86,7 @@ class EntityLifeTest {
     }
 
     private static CompletionStage<Seen> send(EntityRun run, String id, List<Integer> amounts) {
-        return run.entityRefFor(KEY, id).ask(replyTo -> new Add(amounts, false, replyTo), TIMEOUT);
+        return run.entityRefFor(KEY, id).ask(replyTo -> new Add(List.copyOf(amounts), false, replyTo), TIMEOUT);
     }
 
     private static Seen add(EntityRun run, String id, Integer... amounts) {
@@ -211,6 +212,20 @@ class EntityLifeTest {
                             .<Long>ask(replyTo -> new Wallet.Add(5, replyTo), TIMEOUT)));
 
             assertDoesNotThrow(run::settle, "The replicas must have equal states");
+        });
+    }
+
+    @Test
+    void aLargeStateIsReplayedInPlaceWithoutReachingTheNextLife() {
+        simulate(new Tally(Kind.MUTABLE), "", run -> {
+            Model model = new Model();
+            for (List<Integer> amounts : List.of(nCopies(300, 1), List.of(CLOSE), nCopies(300, 2))) {
+                assertEquals(model.add(amounts), run.await(send(run, "anna", amounts)));
+            }
+
+            assertUnchanged(run.await(rebuild(run).run()));
+            assertEquals(model.add(List.of(3)), add(run, "anna", 3));
+            assertEquals(new Seen(START + 3, 1), add(run, "bert", 3));
         });
     }
 

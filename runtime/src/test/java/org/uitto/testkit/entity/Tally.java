@@ -88,6 +88,7 @@ final class Tally {
     record Fixed(long value, boolean isClosed) implements State {}
 
     static final class Changing implements State {
+        private final List<Integer> amounts = new ArrayList<>();
         private long value;
         private boolean isClosed;
 
@@ -180,6 +181,7 @@ final class Tally {
                 if (state instanceof Changing changing) {
                     changing.value = next(changing.value == 0, changing.value, added.amount());
                     changing.isClosed = closes;
+                    changing.amounts.add(added.amount());
                     return changing;
                 }
                 boolean isEmpty = state == null || state == NONE;

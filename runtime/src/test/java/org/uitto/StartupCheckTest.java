@@ -18,6 +18,7 @@ class StartupCheckTest {
                     uitto.journal.replay-dispatcher = nobody          | there is no dispatcher "nobody"
                     uitto.remoting.max-connections = 0                | 0 must be 1 or more
                     uitto.remoting.first-message-within = 0 s         | must be a positive duration
+                    uitto.remoting.dead-connection-timeout = 0 s      | must be a positive duration
                     uitto.metrics.interval = 0 s                      | must be a positive duration
                     """)
     void rejectsUnusableSettings(String setting, String reason) {

@@ -43,6 +43,7 @@ import org.uitto.pieces.MessageBatching;
 import org.uitto.platform.Platform;
 import org.uitto.reach.Lookout;
 import org.uitto.reach.Misaddressed;
+import org.uitto.reach.internal.ConnectionMonitor;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RaftInput;
@@ -80,6 +81,7 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
         InboundConnections.of(Adapter.toClassic(system));
         this.criticalActors = new CriticalActorWatcher(system, settings.node().isPresent());
         criticalActors.add(LargeMessages.get(system).hub());
+        ConnectionMonitor.start((ExtendedActorSystem) Adapter.toClassic(system));
         QuarantineRemover.start((ExtendedActorSystem) Adapter.toClassic(system))
                 .ifPresent(remover -> criticalActors.add(Adapter.toTyped(remover)));
         if (settings.node().isPresent() && OperatorAccess.get(system).isRequired()) {

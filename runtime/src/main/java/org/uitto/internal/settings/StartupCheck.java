@@ -123,6 +123,7 @@ public final class StartupCheck {
     }
 
     private static void checkRemoting(Config config, UittoSettings settings) {
+        UittoSettings.duration(config, "uitto.remoting.dead-connection-timeout");
         if (settings.contacts().isEmpty()) {
             return;
         }

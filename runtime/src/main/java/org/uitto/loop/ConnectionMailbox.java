@@ -1,9 +1,12 @@
 package org.uitto.loop;
 
 import com.typesafe.config.Config;
+import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.util.Optional;
+import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.Envelope;
@@ -13,6 +16,7 @@ import org.apache.pekko.dispatch.ProducesMessageQueue;
 import org.apache.pekko.dispatch.UnboundedMailbox;
 import org.apache.pekko.io.ChannelRegistration;
 import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpConnection;
 import org.apache.pekko.io.TcpMessage;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
@@ -39,6 +43,15 @@ public final class ConnectionMailbox implements MailboxType, ProducesMessageQueu
         return new Queue(EventLoopExecutor.loopOf(settings));
     }
 
+    /** Returns the channel of a connection actor; empty for a listener. */
+    static Optional<SelectableChannel> channelOf(ActorRef actor) {
+        return actor instanceof ActorRefWithCell local
+                        && local.underlying() instanceof ActorCell cell
+                        && cell.actor() instanceof TcpConnection connection
+                ? Optional.of(connection.channel())
+                : Optional.empty();
+    }
+
     /** The read state of a connection, inferred from the messages sent to it. */
     private enum ReadState {
         UNREGISTERED,
@@ -60,7 +73,7 @@ public final class ConnectionMailbox implements MailboxType, ProducesMessageQueu
             Object message = envelope.message();
             if (loop.isPresent() && message instanceof ChannelRegistration indirect) {
                 SameThreadChannelRegistration direct =
-                        new SameThreadChannelRegistration(indirect, loop.get(), receiver);
+                        new SameThreadChannelRegistration(indirect, loop.get(), () -> channelOf(receiver));
                 registration = direct;
                 super.enqueue(receiver, envelope.copy(direct, envelope.sender()));
             } else if (!message.equals(TcpMessage.resumeReading()) || !tryResumeDirectly()) {

@@ -1,10 +1,12 @@
 package org.uitto.loop;
 
 import java.nio.channels.CancelledKeyException;
+import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
 import org.apache.pekko.io.ChannelRegistration;
 import scala.Function0;
 import scala.runtime.BoxedUnit;
@@ -16,18 +18,19 @@ import scala.runtime.BoxedUnit;
 final class SameThreadChannelRegistration implements ChannelRegistration {
     private final ChannelRegistration indirect;
     private final EventLoop loop;
-    private final Object connection;
+    private final Supplier<Optional<SelectableChannel>> channel;
     private Optional<SelectionKey> key = Optional.empty();
 
     /**
      * Wraps Pekko's registration.
      *
-     * @param connection the attachment of the connection's selection key
+     * @param channel supplies the registered channel; while it is unknown, Pekko's registration is used
      */
-    SameThreadChannelRegistration(ChannelRegistration indirect, EventLoop loop, Object connection) {
+    SameThreadChannelRegistration(
+            ChannelRegistration indirect, EventLoop loop, Supplier<Optional<SelectableChannel>> channel) {
         this.indirect = indirect;
         this.loop = loop;
-        this.connection = connection;
+        this.channel = channel;
     }
 
     @Override
@@ -59,9 +62,7 @@ final class SameThreadChannelRegistration implements ChannelRegistration {
         if (selector.isEmpty()) {
             return false;
         } else if (key.isEmpty()) {
-            key = selector.get().keys().stream()
-                    .filter(one -> connection.equals(one.attachment()))
-                    .findAny();
+            key = channel.get().map(known -> known.keyFor(selector.get()));
         }
         try {
             key.ifPresent(known -> known.interestOps(interest.applyAsInt(known.interestOps())));

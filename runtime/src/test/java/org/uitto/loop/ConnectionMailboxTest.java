@@ -1,6 +1,7 @@
 package org.uitto.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
@@ -10,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -34,6 +36,8 @@ class ConnectionMailboxTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Tcp.Event WRITTEN = new Tcp.Event() {};
 
+    private static volatile ActorRef lastConnection = ActorRef.noSender();
+
     private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
     private ActorSystem system;
     private ServerSocket server;
@@ -55,6 +59,7 @@ class ConnectionMailboxTest {
             return receiveBuilder()
                     .match(Tcp.Connected.class, connected -> {
                         connection = getSender();
+                        lastConnection = connection;
                         connection.tell(TcpMessage.register(getSelf()), getSelf());
                         received.add(connected);
                     })
@@ -108,6 +113,24 @@ class ConnectionMailboxTest {
         handler.tell(TcpMessage.resumeReading(), ActorRef.noSender());
         peer.close();
         assertInstanceOf(Tcp.ConnectionClosed.class, next());
+    }
+
+    /** A search among the selector's keys would make the cost of a new connection grow with the number of open ones. */
+    @Test
+    void findsTheChannelOfAConnectionWithoutASearch() throws Exception {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getLocalPort());
+        system.actorOf(Props.create(Handler.class, () -> new Handler(received, address)));
+        assertInstanceOf(Tcp.Connected.class, next());
+
+        SocketChannel channel =
+                (SocketChannel) ConnectionMailbox.channelOf(lastConnection).orElseThrow();
+
+        assertEquals(address, channel.getRemoteAddress());
+    }
+
+    @Test
+    void uittoConfLeavesTheSchedulerAsItIs() {
+        assertFalse(ConfigFactory.parseResources("uitto.conf").hasPath("pekko.scheduler"));
     }
 
     private Object next() throws InterruptedException {

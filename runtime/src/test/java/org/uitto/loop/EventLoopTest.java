@@ -17,6 +17,7 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -314,9 +315,9 @@ class EventLoopTest {
     @Test
     void aLoopTaskChangesInterestOpsWithoutAWakeup() throws Exception {
         BlockingQueue<String> indirect = new LinkedBlockingQueue<>();
-        SameThreadChannelRegistration registration =
-                new SameThreadChannelRegistration(new Recorder(indirect), loop, "the pipe");
         Pipe pipe = Pipe.open();
+        SameThreadChannelRegistration registration =
+                new SameThreadChannelRegistration(new Recorder(indirect), loop, () -> Optional.of(pipe.source()));
         pipe.source().configureBlocking(false);
         pipe.sink().write(ByteBuffer.wrap(new byte[] {1}));
         registration.enableInterest(SelectionKey.OP_READ);

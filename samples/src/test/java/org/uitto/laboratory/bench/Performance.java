@@ -25,7 +25,8 @@ import org.uitto.samples.journals.PostgresqlServer;
  */
 final class Performance {
     private static final int TURN_MILLIS = 1_500;
-    private static final String EMBEDDED = "include required(classpath(\"uitto.conf\"))";
+    private static final String EMBEDDED =
+            "include required(classpath(\"uitto.conf\"))\npekko.scheduler.ticks-per-wheel = 16";
 
     /** Pekko's recommended downing and passivation, and the JDBC plugin's default pool. The scheduler is tuned like Uitto's. */
     private static final String SHARDING = """

@@ -58,6 +58,23 @@ class ChaosCommandTest {
 
     @Tag("long")
     @Test
+    void passesAllChecksWithTheDiskStoreAndTls() throws IOException {
+        CommandRun run = CommandRun.of(
+                "chaos",
+                "--disk-store",
+                "--tls",
+                "--minutes",
+                "0.5",
+                "--nemesis",
+                "kill,full-disk,dropped-connections",
+                "--json");
+
+        assertEquals(0, run.exitCode(), run.err());
+        assertTrue(JSON.readTree(run.out()).get("longest_recovery_ms").asLong() > 0, run.out());
+    }
+
+    @Tag("long")
+    @Test
     void passesAllChecksWithEtcdClients() throws IOException {
         CommandRun run =
                 CommandRun.of("chaos", "--etcd", "--minutes", "0.2", "--nemesis", "kill", "--seed", "7", "--json");

@@ -71,6 +71,12 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "Test the Redis server instead of the keyed store, with Redis clients and queue workers.")
     private boolean redis;
 
+    @Option(names = "--disk-store", description = "Keep each key of the keyed store in an entity, in the disk store.")
+    private boolean diskStore;
+
+    @Option(names = "--tls", description = "Use mutual TLS for remoting.")
+    private boolean tls;
+
     @Option(
             names = "--seed",
             paramLabel = "S",
@@ -102,6 +108,8 @@ public final class ChaosCommand implements Callable<Integer> {
             throw invalid("--nodes: " + nodes + " must be 3 or 5.");
         } else if (etcd && redis) {
             throw invalid("--etcd and --redis cannot be combined.");
+        } else if (diskStore && (etcd || redis)) {
+            throw invalid("--disk-store cannot be combined with --etcd or --redis, which have no entities.");
         }
         checkFolder("--history", history);
         checkFolder("--report", report);
@@ -111,7 +119,10 @@ public final class ChaosCommand implements Callable<Integer> {
                 Duration.ofMillis((long) (minutes * 60_000)),
                 nemeses.stream().distinct().sorted().toList(),
                 nodes,
-                etcd ? SampleActor.ETCD : redis ? SampleActor.REDIS : SampleActor.KV,
+                etcd
+                        ? SampleActor.ETCD
+                        : redis ? SampleActor.REDIS : diskStore ? SampleActor.KV_ENTITIES : SampleActor.KV,
+                tls,
                 Optional.ofNullable(seed)
                         .orElseGet(() -> ThreadLocalRandom.current().nextLong(1_000_000)));
         return ChaosRun.execute(plan, Run.linesTo(out), this::write);

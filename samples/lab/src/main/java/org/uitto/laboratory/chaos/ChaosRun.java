@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -35,10 +36,11 @@ final class ChaosRun implements Preset {
      * @param lasting how long faults are injected
      * @param nemeses the kinds of faults
      * @param nodeCount the number of nodes
-     * @param store the system under test: the keyed store, the etcd server or the Redis server
+     * @param store the system under test: the keyed store as an actor or as entities on disk, the etcd server or the Redis server
+     * @param tls whether remoting uses TLS
      * @param seed the seed of the schedule and of the clients' operations
      */
-    record Plan(Duration lasting, List<Nemesis> nemeses, int nodeCount, SampleActor store, long seed) {
+    record Plan(Duration lasting, List<Nemesis> nemeses, int nodeCount, SampleActor store, boolean tls, long seed) {
         Plan {
             nemeses = List.copyOf(nemeses);
         }
@@ -56,6 +58,12 @@ final class ChaosRun implements Preset {
             uitto.journal { segment-size = 128 KiB, reserve = 8 MiB }
             uitto.snapshot-store.reserve = 8 MiB
             uitto.snapshot { after-log-bytes = 512 KiB, retained-log-bytes = 64 KiB }
+            """;
+
+    /** Fewer active entities than keys, so that states are read from the disk. */
+    private static final String FOR_DISK_STORE = """
+            uitto.entities { store = disk, awake = 4 }
+            uitto.store { memory = 32 MiB, min-free-space = 8 MiB }
             """;
 
     private static final String FOR_REDIS = "include required(classpath(\"redis-node.conf\"))\n";
@@ -78,6 +86,7 @@ final class ChaosRun implements Preset {
     private final Map<Nemesis, String> skipped;
     private final List<FaultRecord> faults = new ArrayList<>();
     private final long startNanos = System.nanoTime();
+    private int restarts;
     private Optional<String> stall = Optional.empty();
     private Optional<RunOutcome> outcome = Optional.empty();
 
@@ -103,15 +112,28 @@ final class ChaosRun implements Preset {
      */
     static int execute(Plan plan, Consumer<String> out, Reporter reporter) throws InterruptedException, IOException {
         AtomicReference<NodeAdminRequests> operator = new AtomicReference<>();
-        String settings = plan.store() == SampleActor.REDIS ? FOR_REDIS + SETTINGS : SETTINGS;
+        String settings = switch (plan.store()) {
+            case REDIS -> FOR_REDIS + SETTINGS;
+            case KV_ENTITIES -> FOR_DISK_STORE + SETTINGS;
+            default -> SETTINGS;
+        };
+        Map<Nemesis, String> skipped = new EnumMap<>(Nemesis.class);
+        Set<Nemesis> prepared = EnumSet.copyOf(plan.nemeses());
+        if ((plan.store() == SampleActor.ETCD || plan.store() == SampleActor.REDIS)
+                && prepared.remove(Nemesis.NEW_ADDRESS)) {
+            skipped.put(
+                    Nemesis.NEW_ADDRESS, "the etcd and Redis clients of this command do not detect a vanished host");
+        }
         Testbed testbed = Testbed.open(
                 NODES.subList(0, plan.nodeCount()),
-                EnumSet.copyOf(plan.nemeses()),
+                prepared,
                 plan.actors(),
                 new LocalCluster.Options(settings, LocalCluster.Options.QUICK_START_SMALL_HEAP),
                 () -> Optional.ofNullable(operator.get()));
-        Map<Nemesis, String> skipped = new EnumMap<>(Nemesis.class);
-        plan.nemeses().forEach(nemesis -> testbed.missing(nemesis).ifPresent(reason -> skipped.put(nemesis, reason)));
+        if (plan.tls()) {
+            testbed.enableTls();
+        }
+        prepared.forEach(nemesis -> testbed.missing(nemesis).ifPresent(reason -> skipped.put(nemesis, reason)));
         skipped.forEach((nemesis, reason) -> out.accept("skipped: " + nemesis + ": " + reason));
         if (skipped.keySet().containsAll(plan.nemeses())) {
             testbed.close();
@@ -194,7 +216,7 @@ final class ChaosRun implements Preset {
                         "replicas are alike",
                         identical,
                         identical ? "the same entries applied, equal checksums of both states" : monitor.describe()),
-                HistoryPropertyChecks.recovers(faults.size(), stall.or(() -> invariantViolation(testbed)))));
+                HistoryPropertyChecks.recovers(faults, restarts, stall.or(() -> invariantViolation(testbed)))));
         checks.addAll(ofService);
         return checks;
     }
@@ -233,7 +255,8 @@ final class ChaosRun implements Preset {
 
     private void awaitRecovery(List<Long> startTimes, List<ActiveFault> undone) throws InterruptedException {
         long endNanos = now();
-        boolean healthy = await(monitor::isHealthy);
+        boolean healthy =
+                await(monitor::isHealthy, undone.stream().anyMatch(fault -> fault.nemesis() == Nemesis.FAILING_FSYNC));
         long healthyNanos = now();
         for (int i = 0; i < undone.size(); i++) {
             ActiveFault each = undone.get(i);
@@ -247,8 +270,17 @@ final class ChaosRun implements Preset {
         }
     }
 
-    /** Waits for {@code condition}, and meanwhile restarts nodes that have exited or halted, as an operator would. */
     private boolean await(BooleanSupplier condition) throws InterruptedException {
+        return await(condition, false);
+    }
+
+    /**
+     * Waits for {@code condition}, and meanwhile restarts processes that have exited, as a service manager would.
+     *
+     * @param restartsHalted whether to restart halted nodes too. Only a failed fsync requires that; after any other fault,
+     *     a replica must recover inside its process
+     */
+    private boolean await(BooleanSupplier condition, boolean restartsHalted) throws InterruptedException {
         long deadlineNanos = now() + Run.TIMEOUT.toNanos();
         long minPollCount = monitor.pollCount() + 2;
         while (monitor.pollCount() < minPollCount || !condition.getAsBoolean()) {
@@ -257,9 +289,12 @@ final class ChaosRun implements Preset {
             }
             for (String node : testbed.nodes()) {
                 if (!testbed.cluster().isRunning(node)) {
+                    run.log("node " + node + " has exited; restarting it");
+                    restarts++;
                     testbed.start(node);
-                } else if (monitor.pollCount() >= minPollCount && monitor.hasHalted(node)) {
+                } else if (restartsHalted && monitor.pollCount() >= minPollCount && monitor.hasHalted(node)) {
                     run.log("node " + node + " has halted; restarting it");
+                    restarts++;
                     testbed.restart(node);
                     minPollCount = monitor.pollCount() + 2;
                 }

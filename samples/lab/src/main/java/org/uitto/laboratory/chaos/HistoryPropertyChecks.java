@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -196,8 +197,22 @@ final class HistoryPropertyChecks {
     }
 
     /** Checks that every node was up and voting soon after each fault, and that none exited unexpectedly. */
-    static PropertyCheckResult recovers(int faultCount, Optional<String> stall) {
+    static PropertyCheckResult recovers(List<FaultRecord> faults, int restarts, Optional<String> stall) {
+        double[] seconds = faults.stream()
+                .mapToDouble(FaultRecord::recoverySeconds)
+                .sorted()
+                .toArray();
+        String times = seconds.length == 0
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        " within %.1f s (median %.1f s)",
+                        seconds[seconds.length - 1],
+                        seconds[seconds.length / 2]);
         return new PropertyCheckResult(
-                "recovers from every fault", stall.isEmpty(), stall.orElse(faultCount + " faults, healthy after each"));
+                "recovers from every fault",
+                stall.isEmpty(),
+                stall.orElse(faults.size() + " faults, healthy after each" + times + ", " + restarts
+                        + " restarts of exited or halted nodes"));
     }
 }

@@ -7,21 +7,36 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.laboratory.workload.KeyEntities;
 import org.uitto.samples.kv.KeyedStore;
 
 /** Accesses the keyed store. */
 final class KeyedStoreConnection implements StoreConnection {
     private final ActorSystem<?> system;
-    private final ActorRef<KeyedStore.Command> store;
+    private final Function<String, RecipientRef<KeyedStore.Command>> storeOfKey;
     private final Duration timeout;
 
-    /** @param timeout the reply timeout */
-    KeyedStoreConnection(ActorSystem<?> system, Duration timeout) {
+    private KeyedStoreConnection(
+            ActorSystem<?> system, Function<String, RecipientRef<KeyedStore.Command>> storeOfKey, Duration timeout) {
         this.system = system;
-        this.store = Raft.get(system).ref(KeyedStore.Command.class, KeyedStore.NAME);
+        this.storeOfKey = storeOfKey;
         this.timeout = timeout;
+    }
+
+    /** Connects to the single actor, with a reply {@code timeout}. */
+    static StoreConnection toActor(ActorSystem<?> system, Duration timeout) {
+        ActorRef<KeyedStore.Command> store = Raft.get(system).ref(KeyedStore.Command.class, KeyedStore.NAME);
+        return new KeyedStoreConnection(system, key -> store, timeout);
+    }
+
+    /** Connects to the entities, with a reply {@code timeout}. */
+    static StoreConnection toEntities(ActorSystem<?> system, Duration timeout) {
+        ClusterSharding sharding = ClusterSharding.get(system);
+        return new KeyedStoreConnection(system, key -> sharding.entityRefFor(KeyEntities.TYPE, key), timeout);
     }
 
     @Override
@@ -30,13 +45,14 @@ final class KeyedStoreConnection implements StoreConnection {
         String value = input.value();
         return switch (input.verb()) {
             case GET ->
-                StoreReply.found(this.<KeyedStore.Found>ask(replyTo -> new KeyedStore.Get(key, replyTo))
+                StoreReply.found(this.<KeyedStore.Found>ask(key, replyTo -> new KeyedStore.Get(key, replyTo))
                         .value());
-            case PUT -> done(replyTo -> new KeyedStore.Put(key, value, replyTo));
-            case APPEND -> done(replyTo -> new KeyedStore.Append(key, value, replyTo));
-            case DELETE -> done(replyTo -> new KeyedStore.Delete(key, replyTo));
+            case PUT -> done(key, replyTo -> new KeyedStore.Put(key, value, replyTo));
+            case APPEND -> done(key, replyTo -> new KeyedStore.Append(key, value, replyTo));
+            case DELETE -> done(key, replyTo -> new KeyedStore.Delete(key, replyTo));
             case CAS ->
                 this.<KeyedStore.Swapped>ask(
+                                        key,
                                         replyTo -> new KeyedStore.CompareAndSet(key, input.expected(), value, replyTo))
                                 .swapped()
                         ? StoreReply.DONE
@@ -44,15 +60,15 @@ final class KeyedStoreConnection implements StoreConnection {
         };
     }
 
-    private StoreReply done(Function<ActorRef<KeyedStore.Changed>, KeyedStore.Command> command)
+    private StoreReply done(String key, Function<ActorRef<KeyedStore.Changed>, KeyedStore.Command> command)
             throws InterruptedException, ExecutionException, TimeoutException {
-        ask(command);
+        ask(key, command);
         return StoreReply.DONE;
     }
 
-    private <R> R ask(Function<ActorRef<R>, KeyedStore.Command> command)
+    private <R> R ask(String key, Function<ActorRef<R>, KeyedStore.Command> command)
             throws InterruptedException, ExecutionException, TimeoutException {
-        return AskPattern.<KeyedStore.Command, R>ask(store, command::apply, timeout, system.scheduler())
+        return AskPattern.<KeyedStore.Command, R>ask(storeOfKey.apply(key), command::apply, timeout, system.scheduler())
                 .toCompletableFuture()
                 .get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -53,11 +53,20 @@ record RunOutcome(
         return counts;
     }
 
+    /** Returns the longest time from the end of a fault until all nodes were healthy. */
+    private long longestRecoveryMillis() {
+        return faults.stream()
+                .mapToLong(fault -> Math.round(fault.recoverySeconds() * 1000))
+                .max()
+                .orElse(0);
+    }
+
     Verdict verdict() {
         String figures = "operations=" + (store.size() + counter.size())
                 + " acknowledged=" + count(Operation.Outcome.OK) + " failed=" + count(Operation.Outcome.FAIL)
                 + " unknown=" + count(Operation.Outcome.UNKNOWN) + " faults=" + faults.size()
-                + " longest-pause-ms=" + Outages.of(this).longestNanos() / 1_000_000 + " seed=" + plan.seed();
+                + " longest-pause-ms=" + Outages.of(this).longestNanos() / 1_000_000 + " longest-recovery-ms="
+                + longestRecoveryMillis() + " seed=" + plan.seed();
         return new Verdict(
                 "failed",
                 figures,
@@ -78,7 +87,8 @@ record RunOutcome(
                 .put("acknowledged", count(Operation.Outcome.OK))
                 .put("failed", count(Operation.Outcome.FAIL))
                 .put("unknown", count(Operation.Outcome.UNKNOWN))
-                .put("longest_pause_ms", Outages.of(this).longestNanos() / 1_000_000);
+                .put("longest_pause_ms", Outages.of(this).longestNanos() / 1_000_000)
+                .put("longest_recovery_ms", longestRecoveryMillis());
         ObjectNode byKind = line.putObject("faults");
         faultCounts().forEach((nemesis, count) -> byKind.put(nemesis.toString(), count));
         ObjectNode reasons = line.putObject("skipped");

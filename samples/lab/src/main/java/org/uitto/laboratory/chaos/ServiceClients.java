@@ -12,7 +12,8 @@ interface ServiceClients extends AutoCloseable {
         return switch (service) {
             case ETCD -> new EtcdClients(cluster);
             case REDIS -> new RedisClients(cluster);
-            default -> system -> new KeyedStoreConnection(system, WorkloadClientThreads.REPLY_TIMEOUT);
+            case KV_ENTITIES -> system -> KeyedStoreConnection.toEntities(system, WorkloadClientThreads.REPLY_TIMEOUT);
+            default -> system -> KeyedStoreConnection.toActor(system, WorkloadClientThreads.REPLY_TIMEOUT);
         };
     }
 

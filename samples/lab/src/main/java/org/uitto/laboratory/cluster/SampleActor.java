@@ -6,6 +6,7 @@ import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.laboratory.workload.AppendLog;
+import org.uitto.laboratory.workload.KeyEntities;
 import org.uitto.laboratory.workload.LargeStore;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.samples.accounts.Account;
@@ -33,7 +34,9 @@ public enum SampleActor {
     /** The Redis server. */
     REDIS("redis"),
     /** Chat rooms, with a web page. */
-    CHAT("chat-rooms");
+    CHAT("chat-rooms"),
+    /** A key-value store of strings, with one entity for each key. */
+    KV_ENTITIES(KeyEntities.TYPE.group());
 
     private final String id;
 
@@ -62,6 +65,8 @@ public enum SampleActor {
             case ACCOUNTS ->
                 ClusterSharding.get(system).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
             case LEAVES -> ClusterSharding.get(system).init(Entity.of(TextEntity.KEY, context -> new TextEntity()));
+            case KV_ENTITIES ->
+                ClusterSharding.get(system).init(Entity.of(KeyEntities.TYPE, context -> new KeyedStore()));
             case ETCD, REDIS, CHAT -> {} // Their servers start the replicas.
         }
     }

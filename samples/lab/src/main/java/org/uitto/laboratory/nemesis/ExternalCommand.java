@@ -14,11 +14,11 @@ final class ExternalCommand {
     private ExternalCommand() {}
 
     /**
-     * Runs {@code command}.
+     * Runs {@code command}, and returns its output.
      *
      * @throws UnsupportedFaultException with the program's output, if it is missing or fails
      */
-    static void run(String... command) throws UnsupportedFaultException {
+    static String run(String... command) throws UnsupportedFaultException {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -29,6 +29,7 @@ final class ExternalCommand {
                 throw new UnsupportedFaultException("\"" + String.join(" ", command) + "\" failed"
                         + (output.isEmpty() ? " with exit code " + exitCode : ": " + output.replace('\n', ' ')));
             }
+            return output;
         } catch (IOException e) {
             throw new UnsupportedFaultException("\"" + command[0] + "\" can't be run: is it installed?");
         } catch (InterruptedException e) {
@@ -38,13 +39,13 @@ final class ExternalCommand {
     }
 
     /**
-     * Runs {@code command}, which is known to have worked during preparation.
+     * Runs {@code command}, which is known to have worked during preparation, and returns its output.
      *
      * @throws IllegalStateException with the program's output, if it fails
      */
-    static void mustRun(String... command) {
+    static String mustRun(String... command) {
         try {
-            run(command);
+            return run(command);
         } catch (UnsupportedFaultException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }

@@ -266,6 +266,66 @@ public sealed interface Fault {
         }
     }
 
+    /** Keeps nodes from opening further files and sockets. */
+    record OpenFiles(Victims victims) implements Fault {
+        @Override
+        public Nemesis nemesis() {
+            return Nemesis.OPEN_FILES;
+        }
+
+        @Override
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
+            List<String> nodes = victims.among(testbed.nodes(), leader);
+            List<Runnable> undo = nodes.stream()
+                    .map(node -> OpenFileLimit.exhaust(testbed.cluster().pid(node)))
+                    .toList();
+            return new ActiveFault(
+                    nemesis(),
+                    "too many open files on " + named(nodes, leader),
+                    nodes,
+                    () -> undo.forEach(Runnable::run));
+        }
+    }
+
+    /** Disconnects and kills nodes, so that no peer is notified, and restarts them at other addresses. */
+    record NewAddress(Victims victims) implements Fault {
+        @Override
+        public Nemesis nemesis() {
+            return Nemesis.NEW_ADDRESS;
+        }
+
+        @Override
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
+            List<String> nodes = victims.among(testbed.nodes(), leader);
+            nodes.forEach(testbed.network()::removeAddress);
+            nodes.forEach(testbed.cluster()::kill);
+            return new ActiveFault(
+                    nemesis(),
+                    "the host of " + named(nodes, leader) + " vanishes, and returns with another address",
+                    nodes,
+                    () -> {
+                        nodes.forEach(testbed::assignNewAddress);
+                        nodes.forEach(testbed::start);
+                    });
+        }
+    }
+
+    /** Drops all further packets of the current remoting connections of nodes. */
+    record DroppedConnections(Victims victims) implements Fault {
+        @Override
+        public Nemesis nemesis() {
+            return Nemesis.DROPPED_CONNECTIONS;
+        }
+
+        @Override
+        public ActiveFault inject(Testbed testbed, Optional<String> leader) {
+            List<String> nodes = victims.among(testbed.nodes(), leader);
+            nodes.forEach(testbed::dropConnections);
+            return new ActiveFault(
+                    nemesis(), "a firewall drops the connections of " + named(nodes, leader), nodes, () -> {});
+        }
+    }
+
     /** Lists {@code nodes}, marking the leader. */
     static String named(List<String> nodes, Optional<String> leader) {
         return String.join(

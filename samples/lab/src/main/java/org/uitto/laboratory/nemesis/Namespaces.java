@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -30,16 +32,25 @@ public final class Namespaces implements AutoCloseable {
     private static final Path MOUNTED_AT = Path.of("/run/netns");
     private static final int CLIENT = 254;
 
+    /** The nodes use the lower half of the subnet. */
+    private static final int MAX_HOST_NUMBER = 126;
+
+    /** The packet filter chain of dropped connections. */
+    private static final String DROPPED = "DROPPED";
+
     private final List<String> nodes;
     private final String subnet;
     private final long owner = ProcessHandle.current().pid();
     private final Map<String, Process> queues = new HashMap<>();
     private Optional<Path> queueProgram = Optional.empty();
+    private final Map<String, Integer> hostNumbers = new HashMap<>();
+    private int lastHostNumber;
     private boolean closed;
 
     private Namespaces(List<String> nodes, String subnet) {
         this.nodes = List.copyOf(nodes);
         this.subnet = subnet;
+        nodes.forEach(node -> hostNumbers.put(node, ++lastHostNumber));
     }
 
     /**
@@ -75,7 +86,8 @@ public final class Namespaces implements AutoCloseable {
             ExternalCommand.run("ip", "-n", namespace, "addr", "add", hostOf(node) + "/24", "dev", "eth0");
             ExternalCommand.run("ip", "-n", namespace, "link", "set", "lo", "up");
             ExternalCommand.run("ip", "-n", namespace, "link", "set", "eth0", "up");
-            ExternalCommand.run(within(node, "iptables", "-w", "-n", "-L", "INPUT"));
+            ExternalCommand.run(
+                    loadRules(node, ":" + DROPPED + " -\n-A INPUT -j " + DROPPED + "\n-A OUTPUT -j " + DROPPED));
         }
     }
 
@@ -100,9 +112,9 @@ public final class Namespaces implements AutoCloseable {
         }
     }
 
-    /** The address of {@code node}. */
-    public String hostOf(String node) {
-        return subnet + (nodes.indexOf(node) + 1);
+    /** The current address of {@code node}. */
+    public synchronized String hostOf(String node) {
+        return subnet + hostNumbers.get(node);
     }
 
     /** The address of this process on the bridge. */
@@ -130,10 +142,59 @@ public final class Namespaces implements AutoCloseable {
         }
     }
 
+    /** Makes the host of {@code node} vanish: it sends and receives nothing. */
+    synchronized void removeAddress(String node) {
+        if (!closed) {
+            ExternalCommand.mustRun("ip", "-n", namespace(owner, node), "addr", "flush", "dev", "eth0");
+        }
+    }
+
+    /** Gives {@code node} an unused address, after {@link #removeAddress}. */
+    synchronized void assignNewAddress(String node) {
+        do {
+            lastHostNumber = lastHostNumber % MAX_HOST_NUMBER + 1;
+        } while (hostNumbers.containsValue(lastHostNumber));
+        hostNumbers.put(node, lastHostNumber);
+        if (!closed) {
+            ExternalCommand.mustRun(
+                    "ip", "-n", namespace(owner, node), "addr", "add", hostOf(node) + "/24", "dev", "eth0");
+        }
+    }
+
+    /**
+     * Drops all further packets of the established TCP connections of {@code node}. This replaces the rules of the
+     * previous call, and {@link #heal} does not undo it.
+     *
+     * @param sparedPort a local port whose connections are not affected
+     */
+    synchronized void dropConnections(String node, String sparedPort) {
+        if (closed) {
+            return;
+        }
+        StringBuilder rules = new StringBuilder("-F " + DROPPED);
+        String sockets = ExternalCommand.mustRun(within(node, "ss", "-tnH", "state", "established"));
+        Matcher ports =
+                Pattern.compile(":(\\d+) +\\S+:(\\d+) *$", Pattern.MULTILINE).matcher(sockets);
+        String rule = "\n-A " + DROPPED + " -p tcp --sport %s --dport %s -j DROP";
+        while (ports.find()) {
+            if (!ports.group(1).equals(sparedPort)) {
+                rules.append(rule.formatted(ports.group(1), ports.group(2)));
+                rules.append(rule.formatted(ports.group(2), ports.group(1)));
+            }
+        }
+        ExternalCommand.mustRun(loadRules(node, rules.toString()));
+    }
+
+    /** Returns the command that applies packet filter {@code rules}, one per line, in one step. */
+    private String[] loadRules(String node, String rules) {
+        return within(
+                node, "sh", "-c", "echo \"$0\" | iptables-restore -w --noflush", "*filter\n" + rules + "\nCOMMIT");
+    }
+
     /** Restores all links. */
     synchronized void heal() {
         if (!closed) {
-            nodes.forEach(node -> ExternalCommand.mustRun(within(node, "iptables", "-w", "-F", "INPUT")));
+            nodes.forEach(node -> ExternalCommand.mustRun(loadRules(node, "-F INPUT\n-A INPUT -j " + DROPPED)));
         }
         stopQueues();
     }

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.nemesis;
 
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
@@ -34,7 +35,13 @@ public enum Nemesis {
     /** An fsync fails. */
     FAILING_FSYNC("fsync fails with EIO", Need.SYNC_LIBRARY),
     /** An fsync is slow. */
-    SLOW_FSYNC("fsync is delayed by up to several seconds", Need.SYNC_LIBRARY);
+    SLOW_FSYNC("fsync is delayed by up to several seconds", Need.SYNC_LIBRARY),
+    /** A process has reached its limit of open files. */
+    OPEN_FILES("a node can open no further file or socket", Need.PROCESS_LIMITS),
+    /** A host vanishes without closing its connections, and returns with another address. */
+    NEW_ADDRESS("a host vanishes, and returns under the same name with another address", Need.HOST_NAMES),
+    /** A firewall drops the packets of existing connections permanently. */
+    DROPPED_CONNECTIONS("a firewall drops a node's connections, but allows new ones", Need.NAMESPACES);
 
     /** A capability of the machine that a fault requires. */
     public enum Need {
@@ -47,7 +54,11 @@ public enum Nemesis {
         /** A separate file system for each node, in an image file. */
         DISK_IMAGES,
         /** A preloaded library that intercepts fsync. */
-        SYNC_LIBRARY
+        SYNC_LIBRARY,
+        /** A program that changes the limits of a running process. */
+        PROCESS_LIMITS,
+        /** Host names whose addresses can change, for network namespaces. */
+        HOST_NAMES
     }
 
     private final String description;
@@ -65,7 +76,9 @@ public enum Nemesis {
 
     /** Returns the required capabilities. */
     public Set<Need> needs() {
-        return requirement == Need.PACKET_QUEUE ? Set.of(Need.NAMESPACES, Need.PACKET_QUEUE) : Set.of(requirement);
+        return requirement == Need.PACKET_QUEUE || requirement == Need.HOST_NAMES
+                ? EnumSet.of(Need.NAMESPACES, requirement)
+                : Set.of(requirement);
     }
 
     /** Returns the name used on the command line and in reports, such as {@code slow-link}. */

@@ -17,8 +17,13 @@ public final class Schedule {
     /** One round in this many has a second, concurrent fault. */
     private static final int ROUNDS_PER_PAIR = 4;
 
-    private static final Set<Nemesis> PROCESS =
-            Set.of(Nemesis.KILL, Nemesis.PAUSE, Nemesis.SLOW_FSYNC, Nemesis.FULL_DISK, Nemesis.FAILING_FSYNC);
+    private static final Set<Nemesis> PROCESS = Set.of(
+            Nemesis.KILL,
+            Nemesis.PAUSE,
+            Nemesis.SLOW_FSYNC,
+            Nemesis.FULL_DISK,
+            Nemesis.FAILING_FSYNC,
+            Nemesis.OPEN_FILES);
     private static final Set<Nemesis> LINKS =
             Set.of(Nemesis.PARTITION, Nemesis.BRIDGE, Nemesis.ONE_WAY, Nemesis.SLOW_LINK, Nemesis.LOSSY_LINK);
 
@@ -54,7 +59,9 @@ public final class Schedule {
         boolean pair = random.nextInt(ROUNDS_PER_PAIR) == 0 && !partners.isEmpty();
         Optional<Fault> second =
                 pair ? Optional.of(randomFault(partners.get(random.nextInt(partners.size())))) : Optional.empty();
-        return new Round(seconds(1, 4), fault, second, seconds(2, 9));
+        // Dropped connections never return, so the time to recover counts from the injection.
+        return new Round(
+                seconds(1, 4), fault, second, nemesis == Nemesis.DROPPED_CONNECTIONS ? Duration.ZERO : seconds(2, 9));
     }
 
     private static boolean areCompatible(Nemesis process, Nemesis link) {
@@ -106,7 +113,11 @@ public final class Schedule {
                         nemesis,
                         victims(Selector.LEADER, Selector.FOLLOWER, Selector.ALL),
                         new LinkQuality(0, 0, 2 + random.nextInt(24)));
-            case FULL_DISK -> new Fault.FullDisk(victims(Selector.LEADER, Selector.FOLLOWER));
+            case FULL_DISK -> new Fault.FullDisk(victims(Selector.LEADER, Selector.FOLLOWER, Selector.MAJORITY));
+            case OPEN_FILES -> new Fault.OpenFiles(victims(Selector.LEADER, Selector.FOLLOWER, Selector.MAJORITY));
+            case NEW_ADDRESS -> new Fault.NewAddress(victims(Selector.LEADER, Selector.FOLLOWER));
+            case DROPPED_CONNECTIONS ->
+                new Fault.DroppedConnections(victims(Selector.LEADER, Selector.FOLLOWER, Selector.ALL));
             case POWER_LOSS ->
                 new Fault.PowerLoss(victims(Selector.LEADER, Selector.FOLLOWER, Selector.MAJORITY, Selector.ALL));
             case FAILING_FSYNC -> new Fault.FailingSync(victims(Selector.LEADER, Selector.FOLLOWER));

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.uitto.laboratory.cluster.LocalCluster;
@@ -55,7 +58,11 @@ public final class Testbed implements AutoCloseable {
         FaultEnvironment environment = new FaultEnvironment(nodes);
         try {
             environment.prepare(nemeses);
-            LocalCluster cluster = LocalCluster.create(actors, options.at(environment));
+            List<String> javaOptions = new ArrayList<>(options.javaOptions());
+            environment.names.ifPresent(
+                    names -> names.properties().forEach((key, value) -> javaOptions.add("-D" + key + "=" + value)));
+            LocalCluster cluster = LocalCluster.create(
+                    actors, new LocalCluster.Options(options.settings(), javaOptions, environment, options.joining()));
             environment.mount(nemeses, cluster);
             return new Testbed(environment, cluster, operator);
         } catch (IOException e) {
@@ -74,6 +81,38 @@ public final class Testbed implements AutoCloseable {
                 .sorted()
                 .findFirst()
                 .map(environment.missing::get);
+    }
+
+    /** Makes all nodes and clients use mutual TLS, with one new self-signed certificate. Call it before they start. */
+    public void enableTls() throws IOException {
+        Path store = environment.folder().resolve("tls.p12");
+        String password = UUID.randomUUID().toString();
+        String keytool =
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        ExternalCommand.mustRun(
+                keytool,
+                "-genkeypair",
+                "-keyalg",
+                "EC",
+                "-dname",
+                "CN=chaos",
+                "-validity",
+                "365",
+                "-keystore",
+                store.toString(),
+                "-storepass",
+                password);
+        String settings = """
+                pekko.remote.artery.transport = tls-tcp
+                pekko.remote.artery.ssl.config-ssl-engine {
+                  key-store = "%1$s", key-store-password = "%2$s", key-password = "%2$s"
+                  trust-store = "%1$s", trust-store-password = "%2$s"
+                }
+                """.formatted(store, password);
+        Files.writeString(cluster.clientConfig(), settings, StandardOpenOption.APPEND);
+        for (String node : nodes()) {
+            Files.writeString(cluster.configOf(node), settings, StandardOpenOption.APPEND);
+        }
     }
 
     /** Returns the node processes. */
@@ -124,6 +163,20 @@ public final class Testbed implements AutoCloseable {
         return environment.namespaces.orElseThrow();
     }
 
+    /** Gives the host of {@code node} another address, and points its name to it. */
+    void assignNewAddress(String node) {
+        network().assignNewAddress(node);
+        if (!cluster.isClosed()) {
+            environment.names.orElseThrow().update(network());
+        }
+    }
+
+    /** Drops the connections of {@code node}, except those of etcd and Redis clients, which would not notice it. */
+    void dropConnections(String node) {
+        String service = cluster.etcd(node);
+        network().dropConnections(node, service.substring(service.lastIndexOf(':') + 1));
+    }
+
     DiskImages disks() {
         return environment.disks.orElseThrow();
     }
@@ -169,6 +222,7 @@ public final class Testbed implements AutoCloseable {
         private final Map<Need, String> missing = new EnumMap<>(Need.class);
         private Optional<Path> folder = Optional.empty();
         private Optional<Namespaces> namespaces = Optional.empty();
+        private Optional<HostNames> names = Optional.empty();
         private Optional<DiskImages> disks = Optional.empty();
         private Optional<FsyncInterceptor> syncs = Optional.empty();
 
@@ -179,8 +233,20 @@ public final class Testbed implements AutoCloseable {
         /** Prepares the supported requirements of {@code nemeses}, before the cluster is created. */
         synchronized void prepare(Set<Nemesis> nemeses) throws IOException {
             folder = Optional.of(Files.createTempDirectory("uitto-faults-"));
+            Optional<HostNames> resolver =
+                    need(nemeses, Need.HOST_NAMES) ? Optional.of(new HostNames(folder(), nodes)) : Optional.empty();
             if (need(nemeses, Need.NAMESPACES)) {
                 attempt(Need.NAMESPACES, () -> namespaces = Optional.of(Namespaces.open(nodes)));
+            }
+            if (resolver.isPresent() && namespaces.isPresent()) {
+                attempt(Need.HOST_NAMES, () -> {
+                    resolver.get().update(namespaces.orElseThrow());
+                    resolver.get().check();
+                    names = resolver;
+                });
+            }
+            if (need(nemeses, Need.PROCESS_LIMITS)) {
+                attempt(Need.PROCESS_LIMITS, OpenFileLimit::check);
             }
             if (need(nemeses, Need.PACKET_QUEUE) && namespaces.isPresent()) {
                 attempt(Need.PACKET_QUEUE, () -> namespaces.orElseThrow().prepareQueues(folder()));
@@ -230,7 +296,9 @@ public final class Testbed implements AutoCloseable {
 
         @Override
         public String hostOf(String node) {
-            return namespaces.map(hosts -> hosts.hostOf(node)).orElse(LOOPBACK_HOST);
+            return names.isPresent()
+                    ? HostNames.nameOf(node)
+                    : namespaces.map(hosts -> hosts.hostOf(node)).orElse(LOOPBACK_HOST);
         }
 
         @Override

@@ -34,7 +34,7 @@ class RunOutcomeTest {
 
     private static RunOutcome run(PropertyCheckResult... checks) {
         return new RunOutcome(
-                new ChaosRun.Plan(Duration.ofSeconds(20), List.of(Nemesis.KILL), 3, SampleActor.KV, 7),
+                new ChaosRun.Plan(Duration.ofSeconds(20), List.of(Nemesis.KILL), 3, SampleActor.KV, false, 7),
                 List.of("a", "b", "c"),
                 20 * SECOND,
                 List.of(get(5, Outcome.OK), get(6, Outcome.FAIL), get(7, Outcome.UNKNOWN), get(9, Outcome.OK)),
@@ -52,8 +52,13 @@ class RunOutcomeTest {
         RunOutcome run = run(new PropertyCheckResult("good", true, ""));
 
         assertEquals(
-                "verdict: ok operations=5 acknowledged=3 failed=1 unknown=1 faults=1 longest-pause-ms=10500 seed=7",
+                "verdict: ok operations=5 acknowledged=3 failed=1 unknown=1 faults=1 longest-pause-ms=10500 longest-recovery-ms=1000 seed=7",
                 run.verdict().toString());
+        assertTrue(run.json().contains("\"longest_recovery_ms\":1000"), run::json);
+        assertEquals(
+                "1 faults, healthy after each within 1.0 s (median 1.0 s), 0 restarts of exited or halted nodes",
+                HistoryPropertyChecks.recovers(run.faults(), 0, Optional.empty())
+                        .detail());
         assertEquals(4 * SECOND, Outages.of(run).longestNanos(5 * SECOND, 9 * SECOND));
         assertEquals(1, Outages.of(run).atLeast(5 * SECOND).size());
     }

@@ -2,11 +2,16 @@ package org.uitto.laboratory.nemesis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The tools that inject faults. A test is skipped, with the reason, where its tool is unavailable. */
 @Timeout(120)
 class FaultToolsTest {
+    private final List<Process> children = new ArrayList<>();
+
     private interface Preparation {
         void make() throws UnsupportedFaultException;
     }
@@ -124,11 +131,72 @@ class FaultToolsTest {
 
             hosts.cut(new Topology.Link("a", "b"));
             assertTrue(rules(hosts, "b").contains("-s " + hosts.hostOf("a") + "/32 -i eth0 -j DROP"));
-            assertFalse(rules(hosts, "a").contains("DROP"), "the other direction is open");
+            assertFalse(rules(hosts, "a").contains("-j DROP\n"), "the other direction is open");
             hosts.heal();
-            assertFalse(rules(hosts, "b").contains("DROP"));
+            assertFalse(rules(hosts, "b").contains("-j DROP\n"));
         }
         assertFalse(hasAddress(opened.get(0).clientHost()));
+    }
+
+    @Test
+    void dropsExistingConnectionsAndMovesAHost() throws IOException {
+        List<Namespaces> opened = new ArrayList<>();
+        assume(() -> opened.add(Namespaces.open(List.of("a"))));
+        try (Namespaces hosts = opened.get(0);
+                ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName(hosts.clientHost()))) {
+            server.setSoTimeout(60_000);
+            String before = hosts.hostOf("a");
+            try (Socket dropped = connectEcho(hosts, server)) {
+                assertEquals(1, echo(dropped, 60_000));
+                hosts.dropConnections("a", "none");
+                hosts.heal();
+                assertThrows(SocketTimeoutException.class, () -> echo(dropped, 300));
+            }
+
+            hosts.removeAddress("a");
+            hosts.assignNewAddress("a");
+
+            try (Socket moved = connectEcho(hosts, server)) {
+                assertEquals(1, echo(moved, 60_000));
+                assertEquals(hosts.hostOf("a"), moved.getInetAddress().getHostAddress());
+                assertNotEquals(before, hosts.hostOf("a"));
+            }
+        } finally {
+            children.forEach(Process::destroyForcibly);
+        }
+    }
+
+    /** Starts a process on host a that connects to {@code server}, and returns what it receives. */
+    private Socket connectEcho(Namespaces hosts, ServerSocket server) throws IOException {
+        List<String> command = new ArrayList<>(hosts.launcher("a"));
+        command.addAll(List.of(
+                "bash", "-c", "exec cat <>/dev/tcp/" + hosts.clientHost() + "/" + server.getLocalPort() + " >&0"));
+        children.add(new ProcessBuilder(command).start());
+        return server.accept();
+    }
+
+    private static int echo(Socket socket, int timeoutMillis) throws IOException {
+        socket.setSoTimeout(timeoutMillis);
+        socket.getOutputStream().write(1);
+        return socket.getInputStream().read();
+    }
+
+    @Test
+    void exhaustsAndRestoresTheLimitOfOpenFiles() throws IOException {
+        assume(OpenFileLimit::check);
+        Process process = new ProcessBuilder("cat").start();
+        try {
+            Path limits = Path.of("/proc/" + process.pid() + "/limits");
+            String before = Files.readString(limits);
+
+            Runnable undo = OpenFileLimit.exhaust(process.pid());
+            assertTrue(Files.readString(limits).matches("(?s).*Max open files +3 .*"));
+            undo.run();
+
+            assertEquals(before, Files.readString(limits));
+        } finally {
+            process.destroyForcibly();
+        }
     }
 
     private static String rules(Namespaces hosts, String node) throws IOException {

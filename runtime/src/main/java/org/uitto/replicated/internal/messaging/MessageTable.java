@@ -297,7 +297,7 @@ public final class MessageTable {
     public static Stream<StoredValue> payloadsIn(Rows rows, KryoCodec codec) {
         return Stream.concat(rows.all(OUTBOX), Stream.concat(rows.all(INBOX), rows.all(STASHED)))
                 .map(row -> Message.ofBytes(row.value()).payload())
-                .filter(payload -> payload.length > 0) // Otherwise only the stash has it.
+                .filter(payload -> payload.length > 0) // The stash has the payload of an empty one.
                 .map(StoredValue.reader(codec));
     }
 }

@@ -80,7 +80,7 @@ final class OldVersionTracker implements VersionObserver {
         finished = null;
     }
 
-    /** Continues after entries were applied, or a task of the store has ended. */
+    /** Continues after entries were applied, or a task of the replica has ended. */
     void proceed() {
         if (finished == null && running == null && !applied.isReplaying()) {
             startCheck(); // The next snapshot must name the versions that have read old values.

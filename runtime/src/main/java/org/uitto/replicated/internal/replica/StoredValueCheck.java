@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.replica;
 
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -37,6 +38,7 @@ final class StoredValueCheck {
     private final Iterator<StoredValue> stash;
     private final Iterator<StoredValue> messages;
     private Iterator<byte[]> replies;
+    private Iterator<byte[]> keyedCommands = Collections.emptyIterator();
     private @Nullable RowKey nextKey;
     private @Nullable CompletableFuture<StoredReplies.Page> keyPage;
 
@@ -69,6 +71,8 @@ final class StoredValueCheck {
                 bytes += check(messages.next(), Place.MESSAGES);
             } else if (replies.hasNext()) {
                 bytes += checkReply(replies.next());
+            } else if (keyedCommands.hasNext()) {
+                bytes += check(StoredValue.ofBytes(keyedCommands.next(), kryo), Place.REPLIES);
             } else if (nextKey == null) {
                 return true;
             } else if (!loadKeys(nextKey)) {
@@ -88,6 +92,7 @@ final class StoredValueCheck {
             return false;
         }
         replies = page.join().replies().iterator();
+        keyedCommands = page.join().commands().iterator();
         nextKey = page.join().next().orElse(null);
         return true;
     }

@@ -65,7 +65,8 @@ public class Effect<Event, State> {
      * events.
      *
      * @param message a pure function. It is called right after the command is handled, before the commit. A reply
-     *     to the command's sender is stored in the log with the events; if it cannot be serialized, the command is rejected
+     *     to the command's sender is stored in the log with the events; if it cannot be serialized, the command is rejected.
+     *     A reply to another actor that follows {@code thenRun} is computed after that callback
      */
     public <R> Effect<Event, State> thenReply(ActorRef<? super R> replyTo, Function<State, R> message) {
         return then(new PostCommitSideEffect.Reply<>(replyTo.unsafeUpcast(), message::apply));

@@ -16,6 +16,7 @@ import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
 
 /** One activation of a behavior, run by the {@link HandlerRunner} that nodes use. Events commit at once. Not thread-safe. */
 final class InMemoryEntity<Command, Event, State> {
@@ -113,11 +114,7 @@ final class InMemoryEntity<Command, Event, State> {
             verifier.command(send.message());
             sent.add(new SentMessage(send.group(), send.entityId(), send.message()));
         }
-        for (Step step : decision.steps()) {
-            if (step instanceof Step.Reply reply) {
-                verifier.reply(reply.message());
-            }
-        }
+        ReplyTargets.of(command).map(decision::replyTo).ifPresent(reply -> verifier.reply(reply.message()));
         if (decision.has(Step.Control.STASH)) {
             stash.requireRoom(behavior.stashCapacity(), verifier.system());
             stash.add(command);
@@ -140,6 +137,7 @@ final class InMemoryEntity<Command, Event, State> {
 
     private void run(Step step) {
         if (step instanceof Step.Reply reply) {
+            verifier.reply(reply.message());
             reply.replyTo().tell(reply.message());
         } else if (step instanceof Step.Tell tell) {
             tell.target().tell(tell.message());

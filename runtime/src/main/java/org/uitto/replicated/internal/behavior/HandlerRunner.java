@@ -3,7 +3,10 @@ package org.uitto.replicated.internal.behavior;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.CommandHandler;
@@ -13,6 +16,7 @@ import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.copy.ChangeDetector;
 import org.uitto.replicated.internal.copy.DeclaredType;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
@@ -50,9 +54,10 @@ public final class HandlerRunner<Command, Event, State> {
      *
      * @param given the state that the handler got, and that its callbacks may have captured
      * @param isMutable whether the effect may refer to parts of the state that change later
+     * @param uncopied watches the events and messages that could not be copied completely
      */
     private record Call<Event, State>(
-            List<Event> events, List<PostCommitSideEffect<State>> parts, State given, boolean isMutable) {}
+            List<Event> events, List<PostCommitSideEffect<State>> parts, State given, boolean isMutable, List<ChangeDetector> uncopied) {}
 
     HandlerRunner(
             ReplicatedBehavior<Command, Event, State> behavior,
@@ -102,22 +107,47 @@ public final class HandlerRunner<Command, Event, State> {
      */
     public Decision<AppliedEvent<State>, State> handle(
             Life<State> life, Command command, String defaultPersistenceId, UnaryOperator<Object> readBack) {
+        return handle(life, command, defaultPersistenceId, readBack, Function.identity());
+    }
+
+    /** Handles a command, and keeps only what {@code kept} selects from each event. The state after each may be a large copy. */
+    public <Kept> Decision<Kept, State> handle(
+            Life<State> life,
+            Command command,
+            String defaultPersistenceId,
+            UnaryOperator<Object> readBack,
+            Function<AppliedEvent<State>, Kept> kept) {
         Call<Event, State> call = callCommandHandler(life, command);
 
-        List<AppliedEvent<State>> events = new ArrayList<>(call.events.size());
+        List<Kept> events = new ArrayList<>(call.events.size());
+        List<NumberedEvent> eventsOfFirstLife = new ArrayList<>();
+        boolean updatesCaptured = call.given != life.state() && hasCallback(call.parts);
         Life<State> current = life;
         Life<State> last = life;
         for (Event event : call.events) {
             AppliedEvent<State> applied =
                     apply(current, toStored(event, current.sequenceNr() + 1, defaultPersistenceId), readBack);
-            events.add(applied);
+            events.add(kept.apply(applied));
+            if (updatesCaptured) {
+                eventsOfFirstLife.add(applied.readBack());
+                updatesCaptured = !applied.endsLife();
+            }
             last = new Life<>(applied.state(), applied.event().sequenceNr());
             current = applied.endsLife() ? newLife() : last;
         }
-        if (call.given != life.state() && isolation.copier.isChangedInPlace() && hasCallback(call.parts)) {
-            updateCapturedState(call.given, events);
+        if (isolation.copier.isChangedInPlace()) {
+            updateCapturedState(call.given, eventsOfFirstLife);
         }
+        call.uncopied.forEach(detector -> requireUnchanged(detector, command));
         return decide(events, last, call.parts, call.isMutable);
+    }
+
+    private void requireUnchanged(ChangeDetector uncopied, Command command) {
+        uncopied.firstChange().ifPresent(change -> {
+            throw isolation.copier.refusal("The event handler of " + behavior.getClass().getName() + " changes "
+                    + change.name() + ", to which an event or a message of " + command.getClass().getName()
+                    + " refers, and whose class cannot be copied; nothing was persisted. Pass a copy in the command handler.");
+        });
     }
 
     private Call<Event, State> callCommandHandler(Life<State> life, Command command) {
@@ -151,22 +181,23 @@ public final class HandlerRunner<Command, Event, State> {
         }
         Effect<Event, State> effect = HeldReplies.handle(commandHandler, given, command, sendsImmediately);
         List<Event> events = Inside.events(effect);
+        List<ChangeDetector> uncopied = new ArrayList<>();
         if (!events.isEmpty() && !isolation.declared.event().isImmutable()) {
             events = new ArrayList<>(events);
-            events.replaceAll(event -> isolation.copier.freeze(event, isolation.declared.event()));
+            events.replaceAll(event -> isolation.copier.freeze(event, isolation.declared.event(), uncopied));
         }
-        return new Call<>(events, frozenParts(Inside.steps(effect), isMutable), given, isMutable);
+        return new Call<>(events, frozenParts(Inside.steps(effect), isMutable, uncopied), given, isMutable, uncopied);
     }
 
     /** Copies the durable messages, and those that the handler has sent with {@code tell} if they may refer to its state. */
-    private List<PostCommitSideEffect<State>> frozenParts(List<PostCommitSideEffect<State>> parts, boolean isMutable) {
+    private List<PostCommitSideEffect<State>> frozenParts(List<PostCommitSideEffect<State>> parts, boolean isMutable, List<ChangeDetector> uncopied) {
         List<PostCommitSideEffect<State>> frozen = parts;
         for (int i = 0; i < parts.size(); i++) {
             PostCommitSideEffect<State> part = parts.get(i);
             if (part instanceof Send<State> send) {
-                part = new Send<>(send.group(), send.entityId(), send.slice(), freeze(send.message()));
+                part = new Send<>(send.group(), send.entityId(), send.slice(), freeze(send.message(), uncopied));
             } else if (isMutable && part instanceof PostCommitSideEffect.Constant<State> held) {
-                part = new PostCommitSideEffect.Constant<>(frozenStep(held.step()));
+                part = new PostCommitSideEffect.Constant<>(frozenStep(held.step(), uncopied));
             }
             if (part != parts.get(i)) {
                 frozen = frozen == parts ? new ArrayList<>(parts) : frozen;
@@ -176,15 +207,15 @@ public final class HandlerRunner<Command, Event, State> {
         return frozen;
     }
 
-    private Step frozenStep(Step step) {
+    private Step frozenStep(Step step, List<ChangeDetector> uncopied) {
         if (step instanceof Step.Reply reply) {
-            return new Step.Reply(reply.replyTo(), freeze(reply.message()));
+            return new Step.Reply(reply.replyTo(), freeze(reply.message(), uncopied));
         }
-        return step instanceof Step.Tell tell ? new Step.Tell(tell.target(), freeze(tell.message())) : step;
+        return step instanceof Step.Tell tell ? new Step.Tell(tell.target(), freeze(tell.message(), uncopied)) : step;
     }
 
-    private Object freeze(Object message) {
-        return isolation.copier.freeze(message, DeclaredType.UNKNOWN);
+    private Object freeze(Object message, @Nullable List<ChangeDetector> uncopied) {
+        return isolation.copier.freeze(message, DeclaredType.UNKNOWN, uncopied);
     }
 
     private static boolean hasCallback(List<? extends PostCommitSideEffect<?>> parts) {
@@ -194,30 +225,38 @@ public final class HandlerRunner<Command, Event, State> {
     }
 
     /** Applies the events to the copy that the command handler got. In Pekko, a callback that has captured it sees their changes. */
-    private void updateCapturedState(State captured, List<AppliedEvent<State>> events) {
+    private void updateCapturedState(State captured, List<NumberedEvent> events) {
         State state = captured;
-        for (int i = 0; i < events.size() && (i == 0 || !events.get(i - 1).endsLife()); i++) {
-            state = callEventHandler(state, events.get(i).readBack(), true);
+        for (NumberedEvent event : events) {
+            state = callEventHandler(state, event, true);
         }
     }
 
-    /** Computes the replies from the state {@code after} the events, and binds the callbacks to it. */
-    private Decision<AppliedEvent<State>, State> decide(
-            List<AppliedEvent<State>> events,
+    /**
+     * Computes the replies from the state {@code after} the events, and binds the callbacks to it. A reply that follows a callback may use
+     * its results, so it is computed when it is needed. A state that is changed in place stays as it is until then, because the next
+     * command of its entity waits for the callback.
+     */
+    private <Kept> Decision<Kept, State> decide(
+            List<Kept> events,
             Life<State> after,
             List<PostCommitSideEffect<State>> parts,
             boolean isMutable) {
         List<Send<?>> messages = List.of();
         List<Step> steps = new ArrayList<>(parts.size());
         boolean isConsumed = true;
-        setSequenceNr(after.sequenceNr());
+        boolean followsCallback = false;
         for (PostCommitSideEffect<State> part : parts) {
             if (part instanceof PostCommitSideEffect.Reply<State> reply) {
-                steps.add(Step.Reply.of(HeldReplies.unwrap(reply.replyTo()), () -> {
-                    Object message = isolation.compute(after.state(), reply::messageFor);
-                    return isMutable ? freeze(message) : message;
-                }));
+                Supplier<Object> message = () -> {
+                    setSequenceNr(after.sequenceNr());
+                    Object computed = isolation.compute(after.state(), reply::messageFor);
+                    return isMutable ? freeze(computed, null) : computed;
+                };
+                ActorRef<Object> target = HeldReplies.unwrap(reply.replyTo());
+                steps.add(followsCallback ? Step.Reply.deferred(target, message) : Step.Reply.of(target, message));
             } else if (part instanceof PostCommitSideEffect.Run<State> run) {
+                followsCallback = true;
                 steps.add(new Step.Callback(
                         () -> {
                             setSequenceNr(after.sequenceNr());
@@ -289,7 +328,8 @@ public final class HandlerRunner<Command, Event, State> {
         try {
             State after = state;
             for (Event event : eventsOf(stored)) {
-                after = isPrivate ? isolation.applyInPlace(after, event) : isolation.apply(after, event);
+                // An event handler may have returned the constant empty state, which is never private.
+                after = isPrivate && after != emptyState() ? isolation.applyInPlace(after, event) : isolation.apply(after, event);
             }
             return after;
         } finally {

@@ -191,16 +191,20 @@ public final class MutableStateCopier {
     /**
      * Returns a copy of a value that leaves a handler, which no later change of the handler's objects can reach. Parts that serialization
      * would not preserve stay as they are, so that the round-trip check finds them.
+     *
+     * @param uncopied receives a detector for the result if it still has such parts
      */
     @SuppressWarnings("unchecked")
-    <T> T freeze(T value, DeclaredType type) {
+    <T> T freeze(T value, DeclaredType type, @Nullable List<ChangeDetector> uncopied) {
         DeepCopy copy = DeepCopy.detached(value, type);
-        Object complete = completed(value, copy);
-        return (T)
-                (complete == copy.value()
-                                || ValueDiff.firstDifference(value, complete).isEmpty()
-                        ? complete
-                        : copy.value());
+        Object partial = copy.value();
+        Object complete = completed(partial, copy);
+        if (copy.isComplete() || (complete != partial && ValueDiff.firstDifference(partial, complete).isEmpty())) {
+            return (T) complete;
+        } else if (uncopied != null) {
+            uncopied.add(new ChangeDetector(partial, type));
+        }
+        return (T) partial;
     }
 
     private Object completed(Object original, DeepCopy copy) {

@@ -6,6 +6,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
 
@@ -40,10 +41,10 @@ public final class RehearsedBehavior<Command, Event, State> extends ReplicatedBe
 
     @Override
     public Decision<Event, State> decide(State state, Command command, UnaryOperator<Object> readBack) {
-        Decision<AppliedEvent<State>, State> own = runner.handle(runner.lifeFrom(state), command, "", readBack);
+        Decision<NumberedEvent, State> own = runner.handle(runner.lifeFrom(state), command, "", readBack, AppliedEvent::event);
         return own.withEvents(
                 own.events().stream()
-                        .flatMap(applied -> runner.eventsOf(applied.event()).stream())
+                        .flatMap(stored -> runner.eventsOf(stored).stream())
                         .toList(),
                 own.state());
     }

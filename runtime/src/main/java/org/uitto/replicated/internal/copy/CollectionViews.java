@@ -1,7 +1,9 @@
 package org.uitto.replicated.internal.copy;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -10,13 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ValueDiff;
 
 /** Replaces views of other collections, such as {@code subList}, {@code keySet} and {@code unmodifiableList}, by their present contents. */
 final class CollectionViews {
@@ -25,18 +28,35 @@ final class CollectionViews {
     private static final ClassValue<Boolean> IS_VIEW = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            // A field cannot have the type of a class that is not public, so it accepts the replacement.
+            if (!isCollection(type) || hasSpecialInterface(type)) {
+                return false;
+            }
             boolean isHidden = !Modifier.isPublic(type.getModifiers())
                     && (ClassFields.isJdk(type) || type.getPackageName().equals("com.google.common.collect"));
-            boolean isCollection = Map.class.isAssignableFrom(type)
-                    || (Collection.class.isAssignableFrom(type) && !Queue.class.isAssignableFrom(type));
-            return isHidden
-                    && isCollection
-                    && (type.getName().startsWith(UNMODIFIABLE) || TypeLayout.kindOf(type) == TypeLayout.Kind.OPAQUE);
+            boolean capturesOwner = !ValueDiff.extendsJdkContainer(type)
+                    && ClassFields.of(type).stream().anyMatch(Field::isSynthetic);
+            TypeLayout.Kind kind = TypeLayout.kindOf(type);
+            return type.getName().startsWith(UNMODIFIABLE)
+                    || (kind == TypeLayout.Kind.OPAQUE && (isHidden || capturesOwner))
+                    || (kind == TypeLayout.Kind.OBJECT && capturesOwner);
         }
     };
 
     private CollectionViews() {}
+
+    private static boolean isCollection(Class<?> type) {
+        return Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type);
+    }
+
+    /** Returns whether it is a kind of collection that no replacement is, such as a {@code Queue} or Guava's {@code BiMap}. */
+    private static boolean hasSpecialInterface(Class<?> type) {
+        boolean isSpecial = type.isInterface()
+                && isCollection(type)
+                && Stream.of(ArrayList.class, TreeSet.class, TreeMap.class).noneMatch(type::isAssignableFrom);
+        return isSpecial
+                || Stream.concat(Stream.ofNullable(type.getSuperclass()), Arrays.stream(type.getInterfaces()))
+                        .anyMatch(CollectionViews::hasSpecialInterface);
+    }
 
     static boolean isView(Object value) {
         return IS_VIEW.get(value.getClass());

@@ -148,6 +148,9 @@ public final class DeepCopy {
                 cacheDepth += step;
                 parts[i] = copy(part, type, field == null ? holder : field, depth + 1);
                 cacheDepth -= step;
+                if (copiesViews && !canHold(original, field, parts[i])) {
+                    parts[i] = incomplete(part);
+                }
                 hasCopiedPart |= parts[i] != part;
             }
         }
@@ -175,6 +178,12 @@ public final class DeepCopy {
                         .getPackageName()
                         .equals(field.getDeclaringClass().getPackageName());
         return (kind == Kind.OBJECT || kind == Kind.OPAQUE) && !isCache;
+    }
+
+    /** A field or an array may be declared with the class of a view, which its replacement does not have. */
+    private static boolean canHold(Object container, @Nullable Field field, @Nullable Object part) {
+        Class<?> type = field == null ? container.getClass().getComponentType() : field.getType();
+        return type == null || type.isPrimitive() || type.isInstance(part);
     }
 
     private Object incomplete(Object original) {

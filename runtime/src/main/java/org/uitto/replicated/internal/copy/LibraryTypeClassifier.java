@@ -24,8 +24,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.Vector;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -122,6 +126,10 @@ final class LibraryTypeClassifier {
             copier(CopyOnWriteArrayList.class, CopyOnWriteArrayList::clone),
             copier(ConcurrentSkipListMap.class, ConcurrentSkipListMap::clone),
             copier(ConcurrentHashMap.class, map -> new ConcurrentHashMap<Object, Object>((Map<?, ?>) map)),
+            copier(ConcurrentSkipListSet.class, ConcurrentSkipListSet::clone),
+            copier(ConcurrentLinkedQueue.class, queue -> new ConcurrentLinkedQueue<Object>((Collection<?>) queue)),
+            copier(ConcurrentLinkedDeque.class, queue -> new ConcurrentLinkedDeque<Object>((Collection<?>) queue)),
+            copier(CopyOnWriteArraySet.class, set -> new CopyOnWriteArraySet<Object>((Collection<?>) set)),
             copier(PriorityQueue.class, queue -> new PriorityQueue<Object>((PriorityQueue<?>) queue)),
             copier(ARRAY_VIEW, list -> Arrays.asList(((List<?>) list).toArray())));
 

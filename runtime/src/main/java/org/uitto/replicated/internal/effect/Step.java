@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 
-/** Something that the leader does once a {@link Decision} is committed. It needs no state: every message in it is already computed. */
+/** Something that the leader does once a {@link Decision} is committed. It needs no state, and sees no later command. */
 public sealed interface Step {
     /**
      * Sends a reply. The first one to the command's own reply-to reference travels through its proxy, and is stored with the events.
@@ -30,8 +30,30 @@ public sealed interface Step {
             }
         }
 
+        /** Returns the reply that is computed once, at the first call of {@link #message}. */
+        public static Reply deferred(ActorRef<Object> replyTo, Supplier<Object> message) {
+            return new Reply(replyTo, new Deferred(() -> of(replyTo, message)));
+        }
+
+        private static final class Deferred {
+            private final Supplier<Reply> source;
+            private @Nullable Reply computed;
+
+            Deferred(Supplier<Reply> source) {
+                this.source = source;
+            }
+
+            Reply get() {
+                computed = computed == null ? source.get() : computed;
+                return computed;
+            }
+        }
+
         /** Returns the message, or throws what its function has thrown. */
         public Object message() {
+            if (value instanceof Deferred deferred) {
+                return deferred.get().message();
+            }
             return failure == null ? Objects.requireNonNull(value) : Reply.<RuntimeException>rethrow(failure);
         }
 

@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.machine;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -92,20 +91,18 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Without adapters, the stored form of an event is the event.
     public Decision<Event, State> read(State state, Command command) {
-        Decision<AppliedEvent<State>, State> own =
-                runner.handle(new Life<>(state, 0), command, "", roundTrips::asStored);
-        List<Event> events = new ArrayList<>(own.events().size());
-        for (AppliedEvent<State> applied : own.events()) {
-            Object event = applied.event().event();
-            if (applied.state() == null) { // A null state could be written to a snapshot, but not read back.
-                throw new IllegalStateException("The event handler returned null for "
-                        + event.getClass().getName() + "; the state after an event must not be null");
-            }
-            events.add((Event) event);
+        return runner.handle(new Life<>(state, 0), command, "", roundTrips::asStored, this::eventOf);
+    }
+
+    @SuppressWarnings("unchecked") // Without adapters, the stored form of an event is the event.
+    private Event eventOf(AppliedEvent<State> applied) {
+        Object event = applied.event().event();
+        if (applied.state() == null) { // A null state could be written to a snapshot, but not read back.
+            throw new IllegalStateException("The event handler returned null for "
+                    + event.getClass().getName() + "; the state after an event must not be null");
         }
-        return own.withEvents(events, own.state());
+        return (Event) event;
     }
 
     @Override

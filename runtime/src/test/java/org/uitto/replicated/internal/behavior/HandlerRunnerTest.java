@@ -4,15 +4,31 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.HashBiMap;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multisets;
+import com.google.common.collect.Sets;
+import java.lang.ref.WeakReference;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,11 +52,18 @@ class HandlerRunnerTest {
     static final class Cart {
         final List<String> items = new ArrayList<>();
         final TreeMap<String, Integer> prices = new TreeMap<>();
+        final Queue<String> queue = new ConcurrentLinkedQueue<>();
+
+        /** Only a serializer can copy it. */
+        @Nullable
+        Queue<String> opaque;
+
         boolean isClosed;
 
         static Cart filled() {
             Cart cart = new Cart();
             cart.items.addAll(ITEMS);
+            cart.queue.addAll(ITEMS);
             ITEMS.forEach(item -> cart.prices.put(item, 1));
             return cart;
         }
@@ -79,6 +102,8 @@ class HandlerRunnerTest {
                 cart.isClosed = event.all.isEmpty();
                 cart.items.clear();
                 cart.prices.clear();
+                cart.queue.clear();
+                Optional.ofNullable(cart.opaque).ifPresent(Queue::clear);
                 return cart;
             };
         }
@@ -133,6 +158,21 @@ class HandlerRunnerTest {
                         "a view of a view",
                         cart -> Collections.unmodifiableSortedSet(
                                 cart.prices.headMap("z", true).navigableKeySet())),
+                Named.of(
+                        "an anonymous class of Guava",
+                        cart -> Sets.difference(cart.prices.keySet(), Set.of())),
+                Named.of("an anonymous class", cart -> new AbstractList<String>() {
+                    @Override
+                    public String get(int index) {
+                        return cart.items.get(index);
+                    }
+
+                    @Override
+                    public int size() {
+                        return cart.items.size();
+                    }
+                }),
+                Named.of("a concurrent queue", cart -> cart.queue),
                 Named.of("Guava", cart -> com.google.common.collect.Lists.transform(cart.items, String::trim)));
         return Stream.of(Given.values()).flatMap(given -> aliases.stream().map(alias -> Arguments.of(given, alias)));
     }
@@ -197,6 +237,107 @@ class HandlerRunnerTest {
         assertEquals(List.of(3), sizes);
         assertEquals(ITEMS, itemsIn(((Step.Reply) decision.steps().get(0)).message()));
         assertEquals(ITEMS, decision.state().items);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Given.class)
+    void aReplyThatFollowsACallbackSeesItsResultAndIsComputedOnce(Given given) {
+        AtomicInteger ticket = new AtomicInteger();
+        var decision = new Subject(given).handle((effects, cart, replyTo) -> effects.persist(new Items(ITEMS))
+                .thenRun(() -> ticket.set(41))
+                .thenReply(replyTo, after -> ticket.incrementAndGet() + after.items.size()));
+
+        ((Step.Callback) decision.steps().get(0)).action().run();
+
+        assertEquals(42, ((Step.Reply) decision.steps().get(1)).message());
+        assertEquals(42, ((Step.Reply) decision.steps().get(1)).message());
+    }
+
+    @Test
+    void aChangeOfAPartThatCannotBeCopiedRejectsTheCommand() {
+        HandlerRunner<Command, Items, Cart> runner = HandlerRunner.ofEntity(new Shop(new Cart()));
+        List<Script> scripts = List.of(
+                (effects, cart, replyTo) -> effects.persist(new Items(Objects.requireNonNull(cart.opaque))),
+                (effects, cart, replyTo) -> effects.persist(new Items(ITEMS))
+                        .thenSend(Items.class, "orders", new Items(Objects.requireNonNull(cart.opaque))));
+        for (Script script : scripts) {
+            Cart cart = Cart.filled();
+            cart.opaque = new LinkedBlockingQueue<>(ITEMS);
+            Life<Cart> life = new Life<>(runner.own(new Life<>(cart, 4)), 4);
+
+            var refusal = assertThrows(
+                    IllegalStateException.class,
+                    () -> runner.handle(life, new Command(script, Rehearsal.asker()), "", event -> event));
+
+            assertTrue(String.valueOf(refusal.getMessage()).contains("Items.all"), refusal::getMessage);
+        }
+    }
+
+    record Difference(Sets.SetView<String> all) {}
+
+    @Test
+    void aViewKeepsTheTypeThatItsReceiverExpects() {
+        List<Object> views = List.of(
+                HashBiMap.create(Map.of("tea", "jam")).inverse(),
+                Multisets.unmodifiableMultiset(HashMultiset.create(ITEMS)),
+                new ConcurrentSkipListMap<>(Map.of("tea", 1)).headMap("z"),
+                new Difference(Sets.difference(Set.of("tea"), Set.of())));
+        for (Object view : views) {
+            var decision = new Subject(Given.COPY).handle((effects, cart, replyTo) -> effects.reply(replyTo, view));
+
+            Object reply = ((Step.Reply) decision.steps().get(0)).message();
+            assertEquals(view, reply);
+            assertEquals(view.getClass(), reply.getClass());
+        }
+    }
+
+    /** Returns its constant empty state for an event without items, and otherwise adds them in place. */
+    private static final class ResettingShop extends Shop {
+        ResettingShop() {
+            super(new Cart());
+        }
+
+        @Override
+        public EventHandler<Cart, Items> eventHandler() {
+            return (cart, event) -> cart.items.addAll(event.all) ? cart : emptyState();
+        }
+    }
+
+    @Test
+    void anEventAfterAResetLeavesTheConstantEmptyStateUnchanged() {
+        ResettingShop shop = new ResettingShop();
+        Script script = (effects, cart, replyTo) -> effects.persist(
+                        List.of(new Items(ITEMS), new Items(List.of()), new Items(ITEMS)))
+                .thenReply(replyTo, after -> after.items.size());
+
+        var decision = HandlerRunner.ofEntity(shop)
+                .handle(new Life<>(Cart.filled(), 4), new Command(script, Rehearsal.asker()), "", event -> event);
+
+        assertEquals(ITEMS, decision.state().items);
+        assertEquals(List.of(), shop.emptyState().items);
+    }
+
+    @Test
+    void theStatesBetweenTheEventsOfOneCommandAreNotKept() {
+        List<WeakReference<Cart>> states = new ArrayList<>();
+        Shop shop = new Shop(new Cart()) {
+            @Override
+            public EventHandler<Cart, Items> eventHandler() {
+                return (cart, event) -> {
+                    states.add(new WeakReference<>(cart));
+                    return cart;
+                };
+            }
+        };
+        Script script = (effects, cart, replyTo) -> effects.persist(Collections.nCopies(4, new Items(ITEMS)))
+                .thenReply(replyTo, after -> {
+                    System.gc();
+                    return states.get(states.size() - 2).refersTo(null);
+                });
+
+        var outcome = Rehearsal.of(shop).handle(Cart.filled(), new Command(script, Rehearsal.asker()));
+
+        assertEquals(true, outcome.reply());
     }
 
     @Test

@@ -57,7 +57,11 @@ public final class HandlerRunner<Command, Event, State> {
      * @param uncopied watches the events and messages that could not be copied completely
      */
     private record Call<Event, State>(
-            List<Event> events, List<PostCommitSideEffect<State>> parts, State given, boolean isMutable, List<ChangeDetector> uncopied) {}
+            List<Event> events,
+            List<PostCommitSideEffect<State>> parts,
+            State given,
+            boolean isMutable,
+            List<ChangeDetector> uncopied) {}
 
     HandlerRunner(
             ReplicatedBehavior<Command, Event, State> behavior,
@@ -144,9 +148,11 @@ public final class HandlerRunner<Command, Event, State> {
 
     private void requireUnchanged(ChangeDetector uncopied, Command command) {
         uncopied.firstChange().ifPresent(change -> {
-            throw isolation.copier.refusal("The event handler of " + behavior.getClass().getName() + " changes "
-                    + change.name() + ", to which an event or a message of " + command.getClass().getName()
-                    + " refers, and whose class cannot be copied; nothing was persisted. Pass a copy in the command handler.");
+            throw isolation.copier.refusal(
+                    "The event handler of " + behavior.getClass().getName() + " changes "
+                            + change.name() + ", to which an event or a message of "
+                            + command.getClass().getName()
+                            + " refers, and whose class cannot be copied; nothing was persisted. Pass a copy in the command handler.");
         });
     }
 
@@ -190,7 +196,8 @@ public final class HandlerRunner<Command, Event, State> {
     }
 
     /** Copies the durable messages, and those that the handler has sent with {@code tell} if they may refer to its state. */
-    private List<PostCommitSideEffect<State>> frozenParts(List<PostCommitSideEffect<State>> parts, boolean isMutable, List<ChangeDetector> uncopied) {
+    private List<PostCommitSideEffect<State>> frozenParts(
+            List<PostCommitSideEffect<State>> parts, boolean isMutable, List<ChangeDetector> uncopied) {
         List<PostCommitSideEffect<State>> frozen = parts;
         for (int i = 0; i < parts.size(); i++) {
             PostCommitSideEffect<State> part = parts.get(i);
@@ -238,10 +245,7 @@ public final class HandlerRunner<Command, Event, State> {
      * command of its entity waits for the callback.
      */
     private <Kept> Decision<Kept, State> decide(
-            List<Kept> events,
-            Life<State> after,
-            List<PostCommitSideEffect<State>> parts,
-            boolean isMutable) {
+            List<Kept> events, Life<State> after, List<PostCommitSideEffect<State>> parts, boolean isMutable) {
         List<Send<?>> messages = List.of();
         List<Step> steps = new ArrayList<>(parts.size());
         boolean isConsumed = true;
@@ -329,7 +333,9 @@ public final class HandlerRunner<Command, Event, State> {
             State after = state;
             for (Event event : eventsOf(stored)) {
                 // An event handler may have returned the constant empty state, which is never private.
-                after = isPrivate && after != emptyState() ? isolation.applyInPlace(after, event) : isolation.apply(after, event);
+                after = isPrivate && after != emptyState()
+                        ? isolation.applyInPlace(after, event)
+                        : isolation.apply(after, event);
             }
             return after;
         } finally {

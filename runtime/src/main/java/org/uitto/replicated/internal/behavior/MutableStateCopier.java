@@ -199,7 +199,9 @@ public final class MutableStateCopier {
         DeepCopy copy = DeepCopy.detached(value, type);
         Object partial = copy.value();
         Object complete = completed(partial, copy);
-        if (copy.isComplete() || (complete != partial && ValueDiff.firstDifference(partial, complete).isEmpty())) {
+        if (copy.isComplete()
+                || (complete != partial
+                        && ValueDiff.firstDifference(partial, complete).isEmpty())) {
             return (T) complete;
         } else if (uncopied != null) {
             uncopied.add(new ChangeDetector(partial, type));

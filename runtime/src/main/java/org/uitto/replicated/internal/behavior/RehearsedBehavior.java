@@ -3,10 +3,10 @@ package org.uitto.replicated.internal.behavior;
 import java.util.function.UnaryOperator;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
 
@@ -41,7 +41,8 @@ public final class RehearsedBehavior<Command, Event, State> extends ReplicatedBe
 
     @Override
     public Decision<Event, State> decide(State state, Command command, UnaryOperator<Object> readBack) {
-        Decision<NumberedEvent, State> own = runner.handle(runner.lifeFrom(state), command, "", readBack, AppliedEvent::event);
+        Decision<NumberedEvent, State> own =
+                runner.handle(runner.lifeFrom(state), command, "", readBack, AppliedEvent::event);
         return own.withEvents(
                 own.events().stream()
                         .flatMap(stored -> runner.eventsOf(stored).stream())

@@ -158,9 +158,7 @@ class HandlerRunnerTest {
                         "a view of a view",
                         cart -> Collections.unmodifiableSortedSet(
                                 cart.prices.headMap("z", true).navigableKeySet())),
-                Named.of(
-                        "an anonymous class of Guava",
-                        cart -> Sets.difference(cart.prices.keySet(), Set.of())),
+                Named.of("an anonymous class of Guava", cart -> Sets.difference(cart.prices.keySet(), Set.of())),
                 Named.of("an anonymous class", cart -> new AbstractList<String>() {
                     @Override
                     public String get(int index) {
@@ -243,9 +241,10 @@ class HandlerRunnerTest {
     @EnumSource(Given.class)
     void aReplyThatFollowsACallbackSeesItsResultAndIsComputedOnce(Given given) {
         AtomicInteger ticket = new AtomicInteger();
-        var decision = new Subject(given).handle((effects, cart, replyTo) -> effects.persist(new Items(ITEMS))
-                .thenRun(() -> ticket.set(41))
-                .thenReply(replyTo, after -> ticket.incrementAndGet() + after.items.size()));
+        var decision = new Subject(given)
+                .handle((effects, cart, replyTo) -> effects.persist(new Items(ITEMS))
+                        .thenRun(() -> ticket.set(41))
+                        .thenReply(replyTo, after -> ticket.incrementAndGet() + after.items.size()));
 
         ((Step.Callback) decision.steps().get(0)).action().run();
 

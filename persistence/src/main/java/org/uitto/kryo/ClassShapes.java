@@ -5,12 +5,14 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.ClassVersions;
 
 /**
  * The schemas of the classes with which some data was serialized: the names, types and order of their fields. They are
@@ -60,6 +62,19 @@ public final class ClassShapes {
 
     ClassShapes map(UnaryOperator<ClassSchema> change) {
         return of(Arrays.stream(byId).map(change).toList());
+    }
+
+    /** Returns the schemas in the order of the class ids. */
+    public List<ClassSchema> all() {
+        return List.of(byId);
+    }
+
+    /** Throws if a value with these schemas needs a migration that the classes of this node no longer have. */
+    public void requireMigrations(ClassVersions versions) throws UnreadableBytesException {
+        Optional<String> missing = versions.missingMigration(this::find);
+        if (missing.isPresent()) {
+            throw new UnreadableBytesException(missing.get(), null);
+        }
     }
 
     int count() {

@@ -11,6 +11,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.kryo.internal.io.CollectionSizeCodec;
+import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * Embeds a value that another Pekko serializer writes; see {@link SerializerBindings}. Layout: the id of that serializer (varint), the
@@ -57,7 +58,7 @@ final class DelegatingSerializer extends ImmutableSerializer<Object> {
         byte[] bytes = input.readBytes(CollectionSizeCodec.readWithin(input, 1));
         SerializerBindings bindings = KryoCodec.of(kryo).bindings();
         Object value = deserialize(bindings, serializerId, manifest, bytes);
-        VersionListener listener = ((UittoKryo) kryo).readContext().versionListener();
+        VersionListener<Omission> listener = ((UittoKryo) kryo).readContext().versionListener();
         if (listener != null) {
             bindings.compareVersion(value, serializerId, manifest, listener);
         }

@@ -2,6 +2,7 @@ package org.uitto.kryo;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * The state of one deserialization: the writer's schemas, and the listener for unknown fields. One per Kryo instance.
@@ -39,12 +40,12 @@ final class ReadContext {
 
     /** Returns the listener, if it also wants to know of other versions. */
     @Nullable
-    VersionListener versionListener() {
-        return omissions instanceof VersionListener listener ? listener : null;
+    VersionListener<Omission> versionListener() {
+        return omissions instanceof VersionListener<Omission> listener ? listener : null;
     }
 
     void reportOtherVersion(Class<?> type) {
-        if (omissions instanceof VersionListener listener) {
+        if (omissions instanceof VersionListener<Omission> listener) {
             listener.onOtherVersion(type.getName(), false);
         }
     }

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.KryoException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.ClassVersions;
 
 /** Finds the {@link SchemaFieldMapping} for the next object, and caches the last one. One per serializer and Kryo instance. */
 @SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.
@@ -58,7 +59,7 @@ final class ReadPlanCache {
         int count = registry.versions().count();
         if (count != checkedVersionCount && latestSchema != null && context.versionListener() != null) {
             try {
-                registry.versions().requireMigrations(ClassShapes.of(List.of(latestSchema)));
+                ClassShapes.of(List.of(latestSchema)).requireMigrations(registry.versions());
             } catch (UnreadableBytesException e) {
                 throw new KryoException(e.getMessage());
             }

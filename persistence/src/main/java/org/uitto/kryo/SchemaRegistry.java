@@ -1,17 +1,19 @@
 package org.uitto.kryo;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /** The schemas of this node's classes, and an intern table for the schemas of other versions. Thread-safe. */
-final class SchemaRegistry {
+final class SchemaRegistry implements ClassVersions.LocalClasses {
     /** Bounds the intern table, so that hostile input cannot exhaust the memory. */
     private static final int MAX_INTERNED = 4096;
 
@@ -30,18 +32,24 @@ final class SchemaRegistry {
         return table;
     }
 
+    @Override
+    public Collection<RegisteredType> all() {
+        return table().all();
+    }
+
     ClassVersions versions() {
         return versions;
     }
 
     /** Returns the schema of the local class with this id, or null. */
-    @Nullable
-    ClassSchema local(int id) {
+    @Override
+    public @Nullable ClassSchema local(int id) {
         return local.get(id);
     }
 
     /** Returns the name of the class with this id, or the id if no class has it. */
-    String nameOf(int id) {
+    @Override
+    public String nameOf(int id) {
         RegisteredType registered = table.byId(id);
         return registered == null ? "class id " + id : registered.type().getName();
     }

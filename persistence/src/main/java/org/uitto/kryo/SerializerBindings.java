@@ -21,6 +21,7 @@ import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
+import org.uitto.kryo.internal.schema.VersionListener;
 import scala.Some;
 
 /**
@@ -112,7 +113,7 @@ public final class SerializerBindings {
     }
 
     /** Notifies {@code listener} if this node would write a result of {@link #fromBinary} with another serializer or manifest. */
-    public void compareVersion(Object value, int serializerId, String manifest, VersionListener listener) {
+    public void compareVersion(Object value, int serializerId, String manifest, VersionListener<Omission> listener) {
         Serializer serializer = delegateFor(value);
         String own = serializer == null ? manifest : Serializers.manifestFor(serializer, value);
         if (!own.equals(manifest) || (serializer != null && serializer.identifier() != serializerId)) {

@@ -13,6 +13,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.io.GuardedInput;
+import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * A serialized value, with its class id and the schemas of the classes that wrote it. Unlike a {@link RestingValue}, it may have been written by
@@ -86,7 +88,7 @@ public final class StoredValue {
      * @throws KryoSerializationException if other classes are needed. The caller must then keep the value
      */
     public Object value(KryoCodec codec, Consumer<Omission> omissions) throws KryoSerializationException {
-        codec.versions().requireMigrations(shapes);
+        shapes.requireMigrations(codec.versions());
         KryoContext context = codec.borrow();
         try {
             context.input.setBuffer(
@@ -110,7 +112,7 @@ public final class StoredValue {
 
     /** Returns the classes of which it holds another version, or its own class if it is unreadable. */
     public List<String> otherVersions(KryoCodec codec) {
-        VersionDifferences differences = new VersionDifferences();
+        VersionDifferences<Omission> differences = new VersionDifferences<>();
         try {
             value(codec, differences);
             return differences.classNames();
@@ -126,7 +128,7 @@ public final class StoredValue {
      * @param kept receives the classes whose other versions must stay
      */
     public @Nullable RestingValue rewrite(KryoCodec codec, Set<String> rewritten, Set<String> kept) {
-        VersionDifferences differences = new VersionDifferences();
+        VersionDifferences<Omission> differences = new VersionDifferences<>();
         RestingValue current;
         try {
             current = codec.rest(value(codec, differences));
@@ -139,7 +141,7 @@ public final class StoredValue {
         }
         // Another serializer does not report the fields that it skips, but its result is then shorter.
         boolean hasHiddenChange = differences.classNames().isEmpty()
-                && !codec.versions().isDescribed(shapes)
+                && !codec.versions().isDescribed(shapes.all())
                 && current.lengthBytes() != bytes.length;
         if (differences.isLossy() || (hasHiddenChange && current.lengthBytes() < bytes.length)) {
             kept.addAll(namesIn(differences, codec));
@@ -149,7 +151,7 @@ public final class StoredValue {
         return current;
     }
 
-    private List<String> namesIn(VersionDifferences differences, KryoCodec codec) {
+    private List<String> namesIn(VersionDifferences<Omission> differences, KryoCodec codec) {
         return differences.classNames().isEmpty() ? List.of(className(codec)) : differences.classNames();
     }
 

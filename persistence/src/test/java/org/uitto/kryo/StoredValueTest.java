@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.internal.schema.VersionDifferences;
 
 /** Reads stored values with three releases of the same classes. */
 final class StoredValueTest {
@@ -110,7 +111,7 @@ final class StoredValueTest {
         String message = String.valueOf(assertThrows(KryoSerializationException.class, () -> old.value(THIRD))
                 .getMessage());
         assertTrue(message.contains("had the field money") && message.contains("Restore the field cents"), message);
-        assertThrows(KryoSerializationException.class, () -> readEvent(new VersionDifferences()));
+        assertThrows(KryoSerializationException.class, () -> readEvent(new VersionDifferences<>()));
         assertEquals(Third.class, readEvent(omission -> {}).getClass(), "A projection reads events of any age");
         assertNull(old.rewrite(THIRD, rewritten, kept));
         assertEquals(Set.of(Third.class.getName()), kept);

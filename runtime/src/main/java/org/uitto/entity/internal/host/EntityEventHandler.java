@@ -21,8 +21,9 @@ import org.uitto.entity.internal.storage.ImportOffset;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.effect.Decision;
@@ -33,13 +34,16 @@ final class EntityEventHandler<Command> {
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
-    private final VersionListener versions;
+    private final VersionListener<Omission> versions;
     private final ActiveEntityCache<Command> active;
     private final EntityFailures<Command> failures;
 
     /** @param versions receives how the stored states and events that are read differ from the classes */
     EntityEventHandler(
-            EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> active, VersionListener versions) {
+            EntityTypeKey<Command> key,
+            KryoCodec codec,
+            ActiveEntityCache<Command> active,
+            VersionListener<Omission> versions) {
         this.versions = versions;
         this.key = key;
         this.codec = codec;

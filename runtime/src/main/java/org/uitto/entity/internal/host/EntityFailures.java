@@ -18,9 +18,10 @@ import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
 
@@ -44,7 +45,7 @@ final class EntityFailures<Command> {
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
-    private final VersionListener versions;
+    private final VersionListener<Omission> versions;
     private final ActiveEntityCache<Command> cache;
     private final Applier applier;
 
@@ -56,7 +57,7 @@ final class EntityFailures<Command> {
     EntityFailures(
             EntityTypeKey<Command> key,
             KryoCodec codec,
-            VersionListener versions,
+            VersionListener<Omission> versions,
             ActiveEntityCache<Command> cache,
             Applier applier) {
         this.versions = versions;

@@ -12,7 +12,8 @@ import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /** Tells the {@link EntityStore} what the commands and events of a group read. */
@@ -36,7 +37,7 @@ record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system,
     }
 
     @Override
-    public BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener listener) {
+    public BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener<Omission> listener) {
         KryoCodec codec = KryoCodec.get(system);
         var cache = new ActiveEntityCache<>(
                 system, definition.key, definition.behaviors, codec, MutableStateCopier.ofEntities(codec), 1);

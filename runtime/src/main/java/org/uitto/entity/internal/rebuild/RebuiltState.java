@@ -8,9 +8,10 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.NumberedEvent;
 
 /**
@@ -36,7 +37,7 @@ public final class RebuiltState {
     }
 
     /** Returns the record in {@code event}: a failed one if this node cannot read the state, and null if the entity is removed. */
-    public static @Nullable EntityRecord recordOf(Happened event, KryoCodec codec, VersionListener versions) {
+    public static @Nullable EntityRecord recordOf(Happened event, KryoCodec codec, VersionListener<Omission> versions) {
         byte[] bytes = (byte[]) event.event(ImportedState.class).state();
         if (bytes.length == 0) {
             return null;

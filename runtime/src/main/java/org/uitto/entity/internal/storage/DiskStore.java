@@ -17,7 +17,8 @@ import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.StoreProvider;
@@ -74,7 +75,7 @@ final class DiskStore implements StoredRows.Source {
             ActorSystem<?> system,
             StateStore.Setup setup,
             Predicate<String> isActive,
-            VersionListener differences) {
+            VersionListener<Omission> differences) {
         KryoCodec kryo = KryoCodec.get(system);
         this.key = key;
         this.setup = setup;

@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.kryo.VersionDifferences;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -31,14 +32,14 @@ public final class EntityStore implements StateStore<EntityTable> {
         boolean isActive(String entityId);
 
         /** Returns a function for another thread that tries to recover a failed entity. */
-        BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener listener);
+        BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener<Omission> listener);
     }
 
     private final EntityTypeKey<?> key;
     private final StateMachineContext context;
     private final Host host;
     private final Set<DiskStore> stores = new LinkedHashSet<>();
-    private final VersionDifferences differences = new VersionDifferences();
+    private final VersionDifferences<Omission> differences = new VersionDifferences<>();
 
     /** Null without a replica. */
     private @Nullable Setup setup;

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.store.internal.StoreView;
 import org.uitto.store.internal.WorkingCopy;
 import org.uitto.store.internal.rows.Row;
@@ -25,7 +27,7 @@ final class RecordRewriter {
     private final WorkingCopy copy;
     private final StoredEntityCodec codec;
     private final KryoCodec kryo;
-    private final VersionListener rewrittenListener;
+    private final VersionListener<Omission> rewrittenListener;
 
     /** The classes of the records that this pass could not rewrite. */
     private final Set<String> kept = new TreeSet<>();
@@ -39,7 +41,8 @@ final class RecordRewriter {
     private volatile Set<String> classNames = Set.of();
 
     /** @param rewrittenListener receives the classes whose old versions only the last snapshot still has */
-    RecordRewriter(WorkingCopy copy, StoredEntityCodec codec, KryoCodec kryo, VersionListener rewrittenListener) {
+    RecordRewriter(
+            WorkingCopy copy, StoredEntityCodec codec, KryoCodec kryo, VersionListener<Omission> rewrittenListener) {
         this.copy = copy;
         this.codec = codec;
         this.kryo = kryo;
@@ -70,12 +73,12 @@ final class RecordRewriter {
      * @param progress empty if the checkpoint has none
      */
     void resume(byte[] progress) {
-        kryo.versions().addAll(codec.schemas());
+        codec.schemas().forEach(schemas -> kryo.versions().addAll(schemas.all()));
         start(EntityTypeKey.SLICES);
         if (progress.length > 0) {
             ByteBuffer saved = ByteBuffer.wrap(progress);
             boolean isSame = saved.getLong() == kryo.versions().fingerprint()
-                    && codec.schemas().stream().allMatch(kryo.versions()::isDescribed)
+                    && codec.schemas().stream().map(ClassShapes::all).allMatch(kryo.versions()::isDescribed)
                     && kryo.classesWithApplicationSerializer().isEmpty()
                     && !kryo.bindings().prefersBindings();
             next = EntityKeys.ENTITY.first(saved.getInt());

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.store.internal.StoreException;
 
@@ -61,11 +62,11 @@ final class StoredEntityCodec {
     private final List<Schemas> byNumber = new CopyOnWriteArrayList<>();
     private final Map<ClassShapes, Schemas> byContent = new HashMap<>();
 
-    private final VersionListener listener;
+    private final VersionListener<Omission> listener;
     private volatile boolean isAllCurrent = true;
 
     /** @param listener receives how the states that are decoded differ from the classes */
-    StoredEntityCodec(KryoCodec codec, VersionListener listener) {
+    StoredEntityCodec(KryoCodec codec, VersionListener<Omission> listener) {
         this.codec = codec;
         this.listener = listener;
     }

@@ -29,7 +29,6 @@ import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.kryo.ClassVersions;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.LargeObjects;
@@ -38,9 +37,10 @@ import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.ShapeReader;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.UnreadableBytesException;
-import org.uitto.kryo.VersionDifferences;
-import org.uitto.kryo.VersionListener;
 import org.uitto.kryo.internal.CanonicalForm;
+import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * Serializes application values with the serializer that Pekko has for them. Layout: serializer id (4 bytes), manifest,
@@ -389,7 +389,7 @@ public final class ValueCodec {
         Input input = new Input(bytes.toArrayUnsafe());
         ClassShapes writtenAs = schemasAfter(input, 1);
         try {
-            versions.requireMigrations(writtenAs);
+            writtenAs.requireMigrations(versions);
         } catch (UnreadableBytesException e) {
             throw new CodecException("A stored value cannot be read: " + e.getMessage(), e);
         }
@@ -411,7 +411,7 @@ public final class ValueCodec {
     /** Reads the next value, and returns the classes of which it holds another version, or what this node lacks to read it. */
     public List<String> otherVersions(Input input, ClassShapes writtenAs) throws CodecException {
         int end = positionAfter(input, 1);
-        VersionDifferences differences = new VersionDifferences();
+        VersionDifferences<Omission> differences = new VersionDifferences<>();
         try {
             read(input, writtenAs, differences);
         } catch (CodecException e) {
@@ -577,7 +577,7 @@ public final class ValueCodec {
 
     private Object deserialized(int serializerId, String manifest, byte[] bytes, Consumer<Omission> omissions) {
         Object value = serialization.deserialize(bytes, serializerId, manifest).get();
-        if (value != null && omissions instanceof VersionListener listener) {
+        if (value != null && omissions instanceof VersionListener<Omission> listener) {
             bindings.compareVersion(value, serializerId, manifest, listener);
         }
         return errors.restore(value, bytes);

@@ -5,7 +5,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.uitto.kryo.VersionDifferences;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.StoreFile;
 import org.uitto.store.internal.Stores;
@@ -56,9 +57,9 @@ public interface StateStore<State> {
      * @param isRewriting whether some records on disk have not been checked yet
      * @param onDisk the classes of which records on disk are known to have other versions
      */
-    record Versions(VersionDifferences differences, boolean isRewriting, Set<String> onDisk) {
+    record Versions(VersionDifferences<Omission> differences, boolean isRewriting, Set<String> onDisk) {
         /** For a state machine without a store. */
-        public static final Versions NONE = new Versions(new VersionDifferences(), false, Set.of());
+        public static final Versions NONE = new Versions(new VersionDifferences<>(), false, Set.of());
     }
 
     /** Precedes all other calls, including those of the state machine. */

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.VersionListener;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
@@ -34,7 +34,7 @@ final class LogEventReader<Event, State> {
     private static final byte[] NO_BYTES = {};
 
     final ValueCodec codec;
-    final VersionListener stateListener =
+    final VersionListener<Omission> stateListener =
             listener((className, isNewer) -> this.versions.onOtherStateVersion(className, isNewer));
     VersionObserver versions = new VersionObserver() {};
     UnknownDataTracker skipped = new UnknownDataTracker();
@@ -49,7 +49,7 @@ final class LogEventReader<Event, State> {
     private final EntityAddressing entities;
     private final Consumer<Omission> omissionListener;
     private final Input entry = new Input();
-    private final VersionListener eventListener =
+    private final VersionListener<Omission> eventListener =
             listener((className, isNewer) -> versions.onOtherEventVersion(className, isNewer, this.eventIndex));
     private long eventIndex;
 
@@ -145,8 +145,8 @@ final class LogEventReader<Event, State> {
         return unknown.orElseThrow(() -> failure);
     }
 
-    private VersionListener listener(BiConsumer<String, Boolean> otherVersions) {
-        return new VersionListener() {
+    private VersionListener<Omission> listener(BiConsumer<String, Boolean> otherVersions) {
+        return new VersionListener<>() {
             @Override
             public void accept(Omission omission) {
                 skip(Extent.PARTS, omission);

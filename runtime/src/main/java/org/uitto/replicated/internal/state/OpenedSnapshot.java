@@ -3,7 +3,8 @@ package org.uitto.replicated.internal.state;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.VersionDifferences;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -16,11 +17,11 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
 public final class OpenedSnapshot {
     final SnapshotCodec.Opened header;
     final Object state;
-    final VersionDifferences differences;
+    final VersionDifferences<Omission> differences;
     private final boolean isConverted;
 
     private OpenedSnapshot(
-            SnapshotCodec.Opened header, Object state, VersionDifferences differences, boolean isConverted) {
+            SnapshotCodec.Opened header, Object state, VersionDifferences<Omission> differences, boolean isConverted) {
         this.header = header;
         this.state = state;
         this.differences = differences;
@@ -41,7 +42,7 @@ public final class OpenedSnapshot {
             if (manifest.isEmpty() && !store.usesDisk()) {
                 return null;
             }
-            VersionDifferences differences = new VersionDifferences();
+            VersionDifferences<Omission> differences = new VersionDifferences<>();
             Object value = layout.readState(header.beforeEachRead(roomCheck), differences);
             boolean isConverted = manifest.isPresent() != store.usesDisk();
             return store.open(manifest.map(files -> new StateStore.Saved(

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
-import org.uitto.kryo.VersionDifferences;
+import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.store.internal.KeyValueStore;
 import org.uitto.store.internal.StoreFile;
 import org.uitto.store.internal.StoreFiles;
@@ -165,7 +166,7 @@ class RecordRewriterTest {
     }
 
     private final class Release {
-        final VersionDifferences differences = new VersionDifferences();
+        final VersionDifferences<Omission> differences = new VersionDifferences<>();
         final KryoCodec kryo;
         final StoredEntityCodec codec;
         final RecordRewriter rewriter;

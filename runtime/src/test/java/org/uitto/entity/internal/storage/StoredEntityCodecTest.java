@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.kryo.VersionDifferences;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.rows.RowKey;
 
@@ -48,7 +49,7 @@ class StoredEntityCodecTest {
     }
 
     private static StoredEntityCodec codecOf(ActorTestKit kit, List<ClassShapes> schemas) {
-        StoredEntityCodec codec = new StoredEntityCodec(KryoCodec.get(kit.system()), new VersionDifferences());
+        StoredEntityCodec codec = new StoredEntityCodec(KryoCodec.get(kit.system()), new VersionDifferences<>());
         schemas.stream()
                 .map(ClassShapes::toBytes)
                 .forEach(bytes -> codec.register(ClassShapes.ofBytes(bytes, 0, bytes.length)));
@@ -80,7 +81,7 @@ class StoredEntityCodecTest {
     void skipsAndReportsAnUnknownField() throws IOException {
         StoredEntityCodec writer = codecOf(NEW, List.of());
         byte[] value = encode(writer, EntityRecord.of(new New(36, "Ada"), TIMES, 5));
-        VersionDifferences differences = new VersionDifferences();
+        VersionDifferences<Omission> differences = new VersionDifferences<>();
         StoredEntityCodec reader = new StoredEntityCodec(KryoCodec.get(OLD.system()), differences);
         writer.schemas().forEach(reader::register);
 

@@ -1,21 +1,22 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.schema;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.pekko.annotation.InternalApi;
 
-/** Collects how the data that was read differs from the classes of this node. Thread-safe. */
-@InternalApi
-public final class VersionDifferences implements VersionListener {
+/** Collects how the data that was read differs from the classes of this node. Thread-safe.
+ *
+ * @param <Skipped> describes an unknown part of the data; always {@code Omission}, whose package depends on this one
+ */
+public final class VersionDifferences<Skipped> implements VersionListener<Skipped> {
 
-    private final Set<Omission> omissions = new LinkedHashSet<>();
+    private final Set<Skipped> omissions = new LinkedHashSet<>();
     private final Set<String> classNames = new TreeSet<>();
     private boolean hasNewer;
 
     @Override
-    public synchronized void accept(Omission omission) {
+    public synchronized void accept(Skipped omission) {
         omissions.add(omission);
     }
 
@@ -36,7 +37,7 @@ public final class VersionDifferences implements VersionListener {
     }
 
     /** Passes everything to {@code target}, and forgets it. */
-    public synchronized void drainTo(VersionListener target) {
+    public synchronized void drainTo(VersionListener<Skipped> target) {
         if (!omissions.isEmpty() || !classNames.isEmpty()) {
             omissions.forEach(target);
             classNames.forEach(name -> target.onOtherVersion(name, hasNewer));

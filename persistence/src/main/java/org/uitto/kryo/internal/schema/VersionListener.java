@@ -1,11 +1,12 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.schema;
 
 import java.util.function.Consumer;
-import org.apache.pekko.annotation.InternalApi;
 
-/** A listener for omissions that also learns which classes were read from another of their versions. */
-@InternalApi
-public interface VersionListener extends Consumer<Omission> {
+/** A listener for omissions that also learns which classes were read from another of their versions.
+ *
+ * @param <Skipped> describes an unknown part of the data; always {@code Omission}, whose package depends on this one
+ */
+public interface VersionListener<Skipped> extends Consumer<Skipped> {
 
     /**
      * Receives a class of the application whose data has other field names, a former enum constant, or another manifest.

@@ -246,7 +246,7 @@ final class ProgramOperator {
     }
 
     private void endFaults() {
-        if (cluster.faults().isActive()) {
+        if (program.has(Feature.FAULTS)) {
             cluster.faults().healAll();
             world.runFor(Duration.ofSeconds(3)); // The end of a fault would start a node that is down.
         }
@@ -268,7 +268,7 @@ final class ProgramOperator {
                 Files.delete(folder);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("The simulation needs a temporary folder for its backups", e);
+            throw new UncheckedIOException("A backup in a temporary folder could not be written or restored: " + e, e);
         }
     }
 

@@ -148,7 +148,11 @@ public final class ProgramSimulation {
                     .faults()
                     .forEach(fault ->
                             world.after(fault.atNanos(), () -> cluster.faults().inject(fault)));
-            world.after(FAULTS_DURATION, cluster.faults()::healAll);
+            world.after(FAULTS_DURATION, () -> {
+                if (cluster.faults().isActive()) { // Otherwise it would start the nodes that a restore has stopped.
+                    cluster.faults().healAll();
+                }
+            });
         }
         if (program.has(Feature.FAILING_RECEIVER)) {
             long startMillis = random.between(0, 3_000);

@@ -86,6 +86,17 @@ class SimulateCommandTest {
         assertTrue(result.get("faults").has("OUTCOME: DONE"), result::toString);
     }
 
+    @Tag("thorough")
+    @Test
+    void runsAGeneratedProgram() throws IOException {
+        CommandRun run = CommandRun.of("simulate", "--programs", "--seed", "1", "--json");
+
+        assertEquals(0, run.exitCode(), run.err());
+        JsonNode result = JSON.readTree(run.out());
+        assertEquals("ok", result.get("verdict").asText());
+        assertTrue(result.get("faults").has("OPERATION: UPDATE"), result::toString);
+    }
+
     @Test
     void writesATraceOfTheProtocol() throws IOException {
         Path file = folder.resolve("trace.ndjson");

@@ -22,6 +22,7 @@ import org.uitto.laboratory.simulate.program.Values.Command;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.IdempotentRef;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.EntityTypesCluster;
@@ -31,6 +32,9 @@ final class ProgramClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int MAX_ATTEMPTS = 3;
     private static final int MAX_REQUESTS = 400;
+
+    /** Gets one command at the start, so that the operations find an old record. */
+    static final String IDLE_ENTITY = "dora";
 
     final List<Request> requests = new ArrayList<>();
     final List<String> entityIds = new ArrayList<>(CommandGenerator.ENTITY_IDS);
@@ -112,7 +116,7 @@ final class ProgramClient {
         }
     }
 
-    /** Sends a command without arguments or key. */
+    /** Sends a command without a key. */
     Request send(String entityId, Kind kind) {
         return send(entityId, generator.next(kind, nowMillis()), false);
     }
@@ -134,7 +138,7 @@ final class ProgramClient {
         EntityRef<Command> entity = entity(request.entityId);
         request.attemptCount++;
         CompletionStage<StatusReply<View>> outcome = request.hasKey
-                ? entity.withIdempotencyKey("key-" + request.action.id()).ask(command, TIMEOUT)
+                ? withKey(entity, request.action).ask(command, TIMEOUT)
                 : request.action.kind() == Kind.GET && random.chance(0.3)
                         ? entity.read(Consistency.linearizable(), command, TIMEOUT)
                         : entity.ask(command, TIMEOUT);
@@ -142,6 +146,12 @@ final class ProgramClient {
         if (request.hasKey && request.attemptCount == 1 && random.chance(0.4)) {
             after(zeroOrUpTo(5_000), () -> attempt(request, first));
         }
+    }
+
+    private IdempotentRef<Command> withKey(EntityRef<Command> entity, Action action) {
+        IdempotentRef<Command> keyed = entity.withIdempotencyKey("key-" + action.id());
+        boolean hasFingerprint = action.id() % 4 == 0 && !program.has(Operation.UPGRADE);
+        return hasFingerprint ? keyed.withFingerprint(action.toString()) : keyed;
     }
 
     private void onOutcome(Request request, Release first, StatusReply<View> reply, @Nullable Throwable failure) {

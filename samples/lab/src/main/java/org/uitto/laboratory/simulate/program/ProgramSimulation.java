@@ -120,6 +120,7 @@ public final class ProgramSimulation {
     private RaftSimulation.Report run() {
         operator.await(operator.retry(
                 "The first query", () -> cluster.typeOnRunningNode(Cart.KEY).count(SETTLING_LIMIT)));
+        client.send(ProgramClient.IDLE_ENTITY, Kind.ADD);
         injectFaults();
         client.start();
         runForUpTo(2_000);
@@ -173,7 +174,7 @@ public final class ProgramSimulation {
             Optional<String> pending =
                     client.isIdle() ? cluster.pendingWork() : Optional.of("a command has no outcome");
             Map<String, View> states = new TreeMap<>();
-            List<Request> reads = client.entityIds.stream()
+            List<Request> reads = Stream.concat(client.entityIds.stream(), Stream.of(ProgramClient.IDLE_ENTITY))
                     .map(id -> client.send(id, Kind.GET))
                     .toList();
             world.runUntil(() -> reads.stream().noneMatch(Request::isInProgress), SETTLING_LIMIT);

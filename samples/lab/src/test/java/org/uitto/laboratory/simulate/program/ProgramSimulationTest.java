@@ -1,0 +1,59 @@
+package org.uitto.laboratory.simulate.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the first seeds of {@code simulate --programs}. A run throws if it differs from the reference model. */
+class ProgramSimulationTest {
+    private static final int THOROUGH_SEEDS = 22;
+
+    /** Returns the choices that the seeds have made. */
+    private static Set<String> run(long firstSeed, long lastSeed) {
+        Set<String> choices = new TreeSet<>();
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
+            var report = ProgramSimulation.run(seed);
+            assertTrue(report.operationCount() > 0 && report.committedCount() > 0, report::toString);
+            choices.addAll(report.faults().keySet());
+        }
+        return choices;
+    }
+
+    @Test
+    void theFirstSeedMatchesTheModel() {
+        assertTrue(run(1, 1).contains("PROGRAM: MESSAGES"));
+    }
+
+    @Tag("thorough")
+    @Test
+    void moreSeedsMatchTheModel() {
+        assertTrue(run(2, THOROUGH_SEEDS).contains("OPERATION: UPDATE"));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aSeedRunsTheSameEachTime() {
+        for (long seed = 1; seed <= 3; seed++) {
+            assertEquals(
+                    ProgramSimulation.run(seed).traceHash(),
+                    ProgramSimulation.run(seed).traceHash());
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aSearchMatchesTheModelAndMakesEveryChoice() {
+        Set<String> choices = run(THOROUGH_SEEDS + 1, Long.getLong("uitto.simulation.program-seeds", 500));
+
+        Stream.of(Program.Style.values(), Program.StateKind.values(), Program.Feature.values())
+                .flatMap(Stream::of)
+                .forEach(choice -> assertTrue(choices.contains("PROGRAM: " + choice), choice::toString));
+        Stream.of(Program.Operation.values())
+                .forEach(operation -> assertTrue(choices.contains("OPERATION: " + operation), operation::toString));
+    }
+}

@@ -62,7 +62,9 @@ public final class DeploymentCheck {
 
     /** Returns whether a voter does not run the group of {@code own}, which has no leader, or the group awaits its bootstrap. */
     CompletionStage<Boolean> isPartlyDeployed(GroupStatus own, Duration timeout) {
-        if (isEmpty(own) && partlyDeployed.contains(own.group())) {
+        if (own.role() == GroupStatus.Role.RECOVERING) {
+            return completedFuture(false); // It may have a long log, and a backup cannot tell yet.
+        } else if (isEmpty(own) && partlyDeployed.contains(own.group())) {
             return completedFuture(true);
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();

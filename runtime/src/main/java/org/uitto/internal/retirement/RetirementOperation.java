@@ -175,12 +175,25 @@ public record RetirementOperation(
     }
 
     private CompletionStage<Map<String, Integer>> inGroups(Cluster cluster, boolean forgets) {
-        return each(cluster.groups(), group -> ask(group, forgets)).thenApply(counts -> {
-            Map<String, Integer> byGroup = new TreeMap<>();
-            counts.forEach((group, count) -> byGroup.put(group.value(), count));
-            byGroup.values().removeIf(count -> count == ForgetPeer.UNKNOWN);
-            return byGroup;
-        });
+        return each(cluster.groups(), group -> forgets ? forgetIn(group) : ask(group, false))
+                .thenApply(counts -> {
+                    Map<String, Integer> byGroup = new TreeMap<>();
+                    counts.forEach((group, count) -> byGroup.put(group.value(), count));
+                    byGroup.values().removeIf(count -> count == ForgetPeer.UNKNOWN);
+                    return byGroup;
+                });
+    }
+
+    /** Counts the messages first, so that it ends even if the application keeps sending. */
+    private CompletionStage<Integer> forgetIn(GroupId group) {
+        return ask(group, false).thenCompose(count -> discard(group, count));
+    }
+
+    private CompletionStage<Integer> discard(GroupId group, int remainingCount) {
+        return ask(group, true)
+                .thenCompose(count -> count > 0 && count < remainingCount
+                        ? discard(group, remainingCount - count).thenApply(rest -> count + Math.max(0, rest))
+                        : completedFuture(count));
     }
 
     private CompletionStage<Integer> ask(GroupId group, boolean forgets) {
@@ -195,10 +208,7 @@ public record RetirementOperation(
                 .exceptionally(failure -> {
                     throw new IllegalStateException("Group " + group + ": "
                             + StageFailures.causeOf(failure).getMessage());
-                })
-                .thenCompose(count -> forgets && count == ForgetPeer.MAX_REMOVED
-                        ? ask(group, true).thenApply(rest -> count + Math.max(0, rest))
-                        : completedFuture(count));
+                });
     }
 
     /** Runs the requests in parallel, and completes when all have. */

@@ -110,10 +110,9 @@ final class MessageAdministration {
         List<Row> marks = Stream.of(MessageTable.ACCEPTED, MessageTable.ACKNOWLEDGED)
                 .flatMap(kind -> table.named(kind, request.name()))
                 .toList();
-        List<Row> waiting = table.all(MessageTable.OUTBOX)
-                .filter(row -> Message.ofBytes(row.value()).receiver().name().equals(request.name()))
-                .limit(request.forgets() ? MessageCommand.ForgetPeer.MAX_REMOVED : Long.MAX_VALUE)
-                .toList();
+        Stream<Row> all = table.all(MessageTable.OUTBOX)
+                .filter(row -> Message.ofBytes(row.value()).receiver().name().equals(request.name()));
+        List<Row> waiting = request.forgets() ? context.settings.firstPageOf(all) : all.toList();
         if (request.forgets()) {
             requireOperator(request.token());
             marks.forEach(row -> table.set(row.key(), null));

@@ -81,16 +81,14 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
     }
 
     /**
-     * Counts the undelivered messages for a retired type or actor, or removes them and its high-water marks. Needs protocol version 5.
+     * Counts the undelivered messages for a retired type or actor, or removes its high-water marks and as many of them as fit into one log
+     * entry. The reply is their number. Needs protocol version 5.
      *
      * @param token that of an operator's login at the leader, if it {@code forgets}
      */
     record ForgetPeer(String name, boolean forgets, String token, ActorRef<Integer> replyTo) implements Resolve {
         /** The reply of a group that has neither. */
         public static final int UNKNOWN = -1;
-
-        /** The most messages that one request removes. */
-        public static final int MAX_REMOVED = 10_000;
 
         /** Omits the token, which is a secret. */
         @Override

@@ -50,7 +50,7 @@ final class PeerCluster extends SimulatedCluster {
     private static final NodeId CLIENT = new NodeId("client");
 
     final FaultInjector faults;
-    /** What a node hosts when it starts. */
+    /** What a node hosts when it starts. Each name that starts with "solo" is an actor. */
     final Set<String> hosted = new TreeSet<>(Set.of("A", "B", "solo"));
 
     Predicate<Peer.Note> fails = note -> false;
@@ -94,8 +94,10 @@ final class PeerCluster extends SimulatedCluster {
                     type.host();
                 }
             }
-            if (!machine.equals(CLIENT) && hosted.contains("solo")) {
-                process.raft().start(ReplicatedActor.of("solo", () -> peer("solo")));
+            for (String name : hosted) {
+                if (!machine.equals(CLIENT) && name.startsWith("solo")) {
+                    process.raft().start(ReplicatedActor.of(name, () -> peer(name)));
+                }
             }
         });
     }
@@ -168,7 +170,7 @@ final class PeerCluster extends SimulatedCluster {
 
     List<String> groups() {
         return hosted.stream()
-                .flatMap(name -> name.equals("solo")
+                .flatMap(name -> name.startsWith("solo")
                         ? Stream.of(name)
                         : retry(() -> type(name).layout(TIMEOUT)).groups(Peer.keyOf(name)).stream()
                                 .map(EntityGroup::name))

@@ -9,12 +9,14 @@ import static org.uitto.replicated.internal.messaging.PeerCluster.TIMEOUT;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +42,10 @@ import org.uitto.testkit.World;
 /** Rolling updates that add and remove entity types and actors, on a simulated cluster. */
 @Tag("thorough")
 class ReleaseWithOtherTypesTest {
-    private static final SimulationConfig CONFIG = PeerCluster.config("uitto.erasure.delay = 300 ms");
+    private static final SimulationConfig CONFIG = PeerCluster.config("""
+            uitto.erasure.delay = 300 ms
+            uitto { pieces.max-bytes = 64 KiB, replica.max-event-bytes = 64 KiB }
+            """);
 
     private static final String B = "entities-B";
 
@@ -96,6 +101,21 @@ class ReleaseWithOtherTypesTest {
         cluster.awaitDelivery();
         assertEquals(List.of("early"), cluster.linesOf("B/r").texts("received", "A/s"));
         assertEquals(List.of("late"), cluster.linesOf("B/r").texts("received", "solo"));
+    }
+
+    @Test
+    void aBackupSucceedsAsSoonAsANodeWithManyNewGroupsIsReady(@TempDir Path folder) {
+        release("A");
+        cluster.startAll();
+        IntStream.range(0, 150).forEach(number -> cluster.hosted.add("solo" + number));
+
+        update(2);
+
+        BackupReport backup = cluster.join(cluster.client()
+                .operations()
+                .backups()
+                .make(new Backups.Wanted(List.of(), folder.resolve("backup"), Optional.empty(), TIMEOUT)));
+        assertEquals(Map.of(), backup.failed());
     }
 
     @Test
@@ -217,6 +237,52 @@ class ReleaseWithOtherTypesTest {
         cluster.join(erasure.erase(Peer.keyOf("A"), "s", TIMEOUT));
         assertTrue(cluster.join(erasure.awaitCompletion(Peer.keyOf("A"), "s", Duration.ofMinutes(1)))
                 .isComplete());
+    }
+
+    @Test
+    void retiringDiscardsMoreMessagesThanFitIntoOneEntry() {
+        removeB();
+        for (int i = 0; i < 15; i++) {
+            cluster.<Integer>join(cluster.ask(
+                    "solo",
+                    replyTo -> new Peer.Emit(List.of("B/r"), List.copyOf(Collections.nCopies(400, "")), replyTo)));
+        }
+
+        assertEquals(Map.of("entities-A", 1, "solo", 6_000), retire(B).messagesByGroup());
+
+        assertEquals(0, cluster.statusOf("solo").outboxCount());
+    }
+
+    @Test
+    void anErasureThatFailedBeforeTheRetirementCanBeCompleted() {
+        removeB();
+        EntityErasure erasure = cluster.type("A").erasure();
+        assertThrows(CompletionException.class, () -> cluster.join(erasure.erase(Peer.keyOf("A"), "s", TIMEOUT)));
+
+        retire(B);
+
+        cluster.join(erasure.erase(Peer.keyOf("A"), "s", TIMEOUT));
+        assertTrue(cluster.join(erasure.awaitCompletion(Peer.keyOf("A"), "s", Duration.ofMinutes(1)))
+                .isComplete());
+    }
+
+    @Test
+    void retiringKeepsAnActorWhoseNameStartsWithTheRetiredOne() {
+        release("A", "solo", "solo2");
+        cluster.startAll();
+        send("A/s", "solo", "deleted");
+        send("A/s", "solo2", "kept");
+        cluster.awaitDelivery();
+        release("A");
+        update(2, 1, 0);
+        send("A/s", "solo2", "waiting");
+
+        retire("solo");
+
+        release("A", "solo2");
+        update(2, 1, 0);
+        cluster.awaitDelivery();
+        assertEquals(List.of("kept", "waiting"), cluster.linesOf("solo2").texts("received", "A/s"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.uitto.entity.internal.storage.EntityRecordWithTimers;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.NumberedEventSerializer;
 import org.uitto.entity.internal.storage.SplitSerializer;
+import org.uitto.entity.internal.timers.RepeatedFiring;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.replicated.NumberedEvent;
@@ -73,6 +74,7 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(EntityEvent.Unstashed.class, 541);
         registrations.register(EntityEvent.Remembered.class, 542);
         registrations.register(StartEntity.class, 543);
+        registrations.register(RepeatedFiring.class, 627);
         registrations.register(RebuildCommand.ListEntities.class, 551);
         registrations.register(RebuildCommand.Listing.class, 552);
         registrations.register(RebuildCommand.Rebuild.class, 553);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -34,6 +35,12 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
 
     /** Makes the task "newer" unreadable, as if the nodes lacked its classes. */
     static volatile boolean isOutdated;
+
+    /** Makes the creation of an office fail. */
+    static volatile boolean isBroken;
+
+    /** The number of messages of 1 MiB that the order "broadcast" has sent, to a type that no node hosts. */
+    static final AtomicInteger BROADCASTS = new AtomicInteger();
 
     sealed interface Command extends KryoSerializable {}
 
@@ -65,6 +72,9 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
     private final TimerScheduler<Command> scheduler;
 
     private Office(TimerScheduler<Command> scheduler) {
+        if (isBroken) {
+            throw new IllegalStateException("Out of order");
+        }
         this.scheduler = scheduler;
     }
 
@@ -95,6 +105,11 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
         return (state, command) -> {
             if (command instanceof Order order) {
                 return onOrder(order);
+            } else if (command.equals(new Fired("broadcast"))) {
+                return Effect()
+                        .none()
+                        .thenSend(EntityTypeKey.create(Command.class, "Absent"), "x", new Fired("x".repeat(1 << 20)))
+                        .thenRun((Records after) -> BROADCASTS.incrementAndGet());
             } else if (state.isClosed()) {
                 return Effect().stash();
             }
@@ -107,7 +122,11 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
         return switch (order.text()) {
             case "get" -> Effect().none().thenReply(order.replyTo(), after -> after);
             case "open", "look" -> recorded.thenUnstashAll();
-
+            case "open only" -> Effect().persist("open").thenReply(order.replyTo(), after -> after);
+            case "recreate" -> Effect().persist(List.of("deleted", "new")).thenReply(order.replyTo(), after -> after);
+            case "broadcast" ->
+                recorded.thenRun((Records after) ->
+                        scheduler.startTimerWithFixedDelay(new Fired("broadcast"), Duration.ofMillis(200)));
             case "delete too large" -> Effect().persist(List.of("x".repeat(70_000), "deleted"));
             case "stop" -> recorded.thenStop();
             case "schedule" ->
@@ -122,6 +141,7 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
         return switch (task.text()) {
             case "throw" -> throw new IllegalStateException("Out of paper");
             case "unhandled" -> Effect().unhandled();
+            case "unhandled and stop" -> Effect().unhandled().thenStop();
             case "too large" -> Effect().persist("x".repeat(70_000));
             case "bad reply" ->
                 Effect().persist("bad reply").thenReply(task.replyTo(), after -> {

@@ -222,6 +222,76 @@ class StashTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"deleted, false, between", "deleted, true, between", "recreate, false, new between"})
+    void theStashedFiringsOfARepeatingTimerEndWithTheEntity(String deletion, boolean restarts, String records) {
+        simulate("", () -> {
+            order("every");
+            run.runFor(Office.INTERVAL.plusSeconds(1));
+            task("between");
+            run.runFor(Office.INTERVAL);
+            if (restarts) {
+                restartAll();
+            }
+
+            order(deletion);
+            runFor(1);
+
+            assertEquals(List.of(records.split(" ")), order("get").all());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStashIsOfferedFirstAfterItsEntityHasFailedToStart(boolean hasNextCommand) {
+        simulate("", () -> {
+            var first = task("first");
+            order("open only");
+            Office.isBroken = true;
+            try {
+                run.cluster().nodes().forEach(run.cluster().faults()::crash);
+                run.settle();
+                runFor(1);
+            } finally {
+                Office.isBroken = false;
+            }
+
+            if (hasNextCommand) {
+                assertEquals(
+                        List.of("first", "second"), run.await(task("second")).sinceOpened());
+            }
+            assertEquals(List.of("first"), run.await(first).sinceOpened());
+        });
+    }
+
+    @Test
+    void aStashedCommandThatIsUnhandledCanStopItsEntity() {
+        simulate("", () -> {
+            var unhandled = task("unhandled and stop");
+            var next = task("next");
+
+            assertEquals(List.of(), recordsAfterOpening());
+
+            assertRejected(unhandled, "stopped");
+            assertRejected(next, "stopped");
+        });
+    }
+
+    @Test
+    void theMessagesOfAnEntityToItselfOverfillTheOutboxOnlyByItsReserve() {
+        simulate("uitto { pieces.max-bytes = 4 MiB, messages.max-outbox-bytes = 1 MiB }", () -> {
+            Office.BROADCASTS.set(0);
+
+            order("broadcast");
+            runFor(12);
+
+            assertEquals(33, Office.BROADCASTS.get());
+            // Only an erasure empties the outbox. The first attempt times out while it waits for the delivery.
+            var erasure = run.cluster().typeOnRunningNode(KEY).erasure();
+            run.await(erasure.erase(KEY, ID, TIMEOUT).exceptionallyCompose(failure -> erasure.erase(KEY, ID, TIMEOUT)));
+        });
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void eachStashedFiringOfARepeatingTimerIsHandledOnce(boolean restarts) {
         simulate("", () -> {

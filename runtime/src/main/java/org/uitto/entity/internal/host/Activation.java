@@ -36,6 +36,9 @@ final class Activation<Command> {
     /** The timer deadlines at its start, until the stash has offered the one-time timers that an earlier activation may have stashed. */
     long[] initialTimes = EntityRecord.NO_TIMERS;
 
+    /** The entity's sequence number at its start; -1 if it did not exist. */
+    long initialSequenceNr;
+
     /** Its last entry in the cache, once its state has been deleted or replaced. */
     @Nullable
     ActiveEntity<Command> evicted;

@@ -25,6 +25,7 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.timers.EntityTimers;
 import org.uitto.entity.internal.timers.FiredTimer;
+import org.uitto.entity.internal.timers.RepeatedFiring;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
@@ -139,7 +140,12 @@ final class ActivationHandler<Command> {
         }
         Runnable onComplete = () -> {
             if (unstashed != null && unhandled != null) {
-                activations.next(activation, new Drop(unstashed, Rejection.of(unhandled)));
+                if (decision.has(Control.UNSTASH_ALL)) {
+                    activation.stash.unstashAll();
+                }
+                activations.next(
+                        activation,
+                        decision.has(Control.STOP) ? Step.STOP : new Drop(unstashed, Rejection.of(unhandled)));
                 return;
             } else if (unstashed != null) {
                 continueUnstashing(activation);
@@ -207,10 +213,9 @@ final class ActivationHandler<Command> {
             return activation.stash.items().contains(timer) ? null : timer;
         } else if (source == Source.SELF) {
             return stashLocally(activation, command);
+        } else if (source == Source.TIMER && !context.hasFifthVersion()) {
+            return stashLocally(activation, command);
         } else if (!context.hasFourthVersion()) {
-            if (source == Source.TIMER) {
-                return stashLocally(activation, command);
-            }
             throw new IllegalStateException(
                     "An entity of " + definition.key.name()
                             + " cannot stash a command before its group is upgraded. Update all nodes, then run \"uitto upgrade\".");
@@ -220,8 +225,14 @@ final class ActivationHandler<Command> {
         }
         requireRoom(activation, entities.mailboxOf(activation.id).stash().size());
         long number = ++activation.lastStashNumber;
+        Object stored = source == Source.TIMER
+                ? new RepeatedFiring(
+                        Objects.requireNonNull(entities.findOwned(definition.key, activation.id))
+                                .sequenceNr(),
+                        command)
+                : command;
         try {
-            events.add(new Stashed(activation.id, number, StoredValue.of(codec.rest(command))));
+            events.add(new Stashed(activation.id, number, StoredValue.of(codec.rest(stored))));
         } catch (KryoSerializationException e) {
             if (source == Source.TIMER) {
                 return stashLocally(activation, command);
@@ -347,8 +358,11 @@ final class ActivationHandler<Command> {
         if (command instanceof KeyedCommand) { // The row of its key must be loaded and checked first.
             activations.next(activation, command);
             return Decision.none(entities);
+        } else if (command instanceof RepeatedFiring firing && firing.sequenceNr() > activation.initialSequenceNr) {
+            activations.next(activation, new Drop(next, Activations.DELETED));
+            return Decision.none(entities);
         }
-        return receive(entities, activation, command, Source.STASH);
+        return receive(entities, activation, RepeatedFiring.unwrap(command), Source.STASH);
     }
 
     /** A one-time timer that an earlier activation has stashed would otherwise wait for its next retry, for up to an hour. */
@@ -401,12 +415,15 @@ final class ActivationHandler<Command> {
     }
 
     /**
-     * Drops a stashed command that was rejected, or reports a message of the entity's actor that is lost. At the memory limit the entity
-     * then restarts, as after a failed write in Pekko.
+     * Drops a stashed command that was rejected, or reports a message of the entity's actor that is lost. At the limit of the memory or
+     * the outbox, the entity then restarts, as after a failed write in Pekko.
      */
-    void onRejected(ActivationCommand<Command> command, Rejection reason) {
+    void onRejected(EntityTable entities, ActivationCommand<Command> command, Rejection reason) {
         Activation<Command> activation = activations.find(command.entityId());
-        if (activation == null || reason.code() == ErrorCode.SLICES_MOVED) {
+        if (reason.code() == ErrorCode.SLICES_MOVED) {
+            return;
+        } else if (activation == null) {
+            activations.onStartRejected(entities, command.entityId());
             return;
         }
         Object message = command.message();
@@ -419,7 +436,8 @@ final class ActivationHandler<Command> {
             activation.instance.actor().drop(message);
             activations.logUnhandled(activation.id, "a " + message.getClass().getName(), reason);
         }
-        if (reason.code() == ErrorCode.MEMORY_LIMIT && activation.stopTimer.isCancelled()) {
+        if ((reason.code() == ErrorCode.MEMORY_LIMIT || reason.code() == ErrorCode.OUTBOX_FULL)
+                && activation.stopTimer.isCancelled()) {
             activation.stopTimer = activations.after(
                     definition.activation.restartBackoff(), () -> activations.next(activation, Step.RESTART));
         }

@@ -3,11 +3,13 @@ package org.uitto.entity.internal.host;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.PostStop;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.timers.FiredTimer;
+import org.uitto.entity.internal.timers.RepeatedFiring;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -57,6 +60,12 @@ final class Activations<Command> {
 
     /** The least recently used first. */
     private final Map<String, Activation<Command>> byId = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The entities with a stash that have failed to start, until the next attempt is due. */
+    private final Set<String> backingOff = new HashSet<>();
+
+    /** The entities whose next command has waited for an attempt to start them. */
+    private final Set<String> attempted = new HashSet<>();
 
     private @Nullable SliceRange range;
     private boolean isIdleCheckScheduled;
@@ -106,6 +115,26 @@ final class Activations<Command> {
 
     private void start(String id) {
         mailboxes.addFirst(new ActivationCommand<>(id, null, Step.START));
+    }
+
+    /** Tries again later to start an entity that has stashed commands. */
+    void onStartRejected(EntityTable entities, String id) {
+        if (!entities.mailboxOf(id).stash().isEmpty() && backingOff.add(id)) {
+            after(definition.activation.restartBackoff(), () -> {
+                backingOff.remove(id);
+                start(id);
+            });
+        }
+    }
+
+    /** Returns the step that must precede a command, which would otherwise start its entity and overtake the stash; null if there is none. */
+    @Nullable
+    EntityCommand<Command> startBeforeCommand(EntityTable entities, String id) {
+        if (attempted.remove(id) || entities.mailboxOf(id).stash().isEmpty() || byId.containsKey(id)) {
+            return null;
+        }
+        attempted.add(id);
+        return new ActivationCommand<>(id, null, Step.START);
     }
 
     /** Stops an entity and starts it again, even if it is not remembered, unless it was deleted or is being passivated. */
@@ -180,8 +209,9 @@ final class Activations<Command> {
                 .commands()
                 .forEach((number, command) -> activation.stash.add(new Activation.StashedCommand(number, command)));
         activation.lastStashNumber = entities.mailboxOf(activation.id).nextNumber() - 1;
-        activation.initialTimes =
-                EntityEventHandler.timesOf(entities.find(definition.key.sliceOf(activation.id), activation.id));
+        EntityRecord record = entities.find(definition.key.sliceOf(activation.id), activation.id);
+        activation.initialTimes = EntityEventHandler.timesOf(record);
+        activation.initialSequenceNr = record == null ? -1 : record.sequenceNr();
         if (activation.hasStashedCommands()) {
             unstashAll(activation);
         }
@@ -340,7 +370,7 @@ final class Activations<Command> {
             return; // It fires again.
         }
         try {
-            command = KeyedCommand.unwrap(stashed.decode(KryoCodec.get(context.system())));
+            command = KeyedCommand.unwrap(RepeatedFiring.unwrap(stashed.decode(KryoCodec.get(context.system()))));
         } catch (KryoSerializationException e) {
             LOG.error(
                     "Entity {} of {} drops a stashed command that this node cannot read", id, definition.key.name(), e);

@@ -248,7 +248,14 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public @Nullable EntityCommand<Command> prerequisite(EntityTable entities, EntityCommand<Command> command) {
         String id = activatedBy(command);
-        return id != null && recovery != null && recovery.isDue(entities, id) ? new EntityRecovery.Recover<>(id) : null;
+        if (id == null) {
+            return null;
+        } else if (recovery != null && recovery.isDue(entities, id)) {
+            return new EntityRecovery.Recover<>(id);
+        }
+        return leader == null || command instanceof ActivationCommand
+                ? null
+                : leader.activations.startBeforeCommand(entities, id);
     }
 
     /** Returns the entity whose behavior handles {@code command}, if there is one. */
@@ -316,7 +323,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         } else if (notice instanceof ReplicaNotice.Rejected rejected
                 && leader != null
                 && rejected.command() instanceof ActivationCommand<?> own) {
-            leader.onRejected((ActivationCommand<Command>) own, rejected.reason());
+            leader.onRejected(entities, (ActivationCommand<Command>) own, rejected.reason());
         }
     }
 

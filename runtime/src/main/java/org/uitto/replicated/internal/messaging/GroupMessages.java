@@ -144,12 +144,18 @@ public final class GroupMessages {
             }
             if (received == null && !host.isInternal(command)) {
                 leader().requireSpace(table, own.messages());
+            } else if (received == null && own.events().stream().noneMatch(this::leavesStash)) {
+                leader().requireReserve(table);
             }
             String senderId = Objects.requireNonNullElse(entities.addresseeOf(command), "");
             leader().send(table, senderId, own.messages(), received != null, trace);
             decision = decision.withoutMessages();
         }
         return table.toEvent().appendTo(decision, host);
+    }
+
+    private boolean leavesStash(Object event) {
+        return host.stashChangeOf(event) instanceof RowHost.StashChange.Removed;
     }
 
     /** Serves a read that concerns the messages; returns null for any other. */

@@ -30,6 +30,10 @@ import org.uitto.replicated.internal.tracing.CommandTracing;
 
 /** Decides how each command changes the outbox and the inbox, for one term of leadership. Not thread-safe. */
 final class MessageHandler {
+    /** By how many messages and bytes the commands that entities send to themselves may overfill the outbox. */
+    private static final int RESERVE_COUNT = 100_000;
+
+    private static final long RESERVE_BYTES = 32L << 20;
 
     final InboxDispatcher dispatcher;
     final MessageEraser eraser;
@@ -222,10 +226,7 @@ final class MessageHandler {
      */
     void requireSpace(MessageTable table, List<PostCommitSideEffect.Send<?>> messages) {
         if (isOutboxFull(table)) {
-            throw new ReplicationException.OutboxFull(
-                    "The outbox of " + context.group() + " is full with " + table.count(MessageTable.OUTBOX)
-                            + " messages and " + table.outboxBytes()
-                            + " bytes (uitto.messages.max-outbox-messages, max-outbox-bytes). Retry later; \"uitto messages\" shows what delays them.");
+            throw outboxFull(table);
         }
         for (PostCommitSideEffect.Send<?> send : messages) {
             if (relay.isBlocked(receiverOf(send))) {
@@ -234,6 +235,21 @@ final class MessageHandler {
                                 + " wait for a failed one or a full stash (a quarter of uitto.messages.max-inbox-bytes), or the outbox of its group is full. Retry later; \"uitto messages\" shows what delays them.");
             }
         }
+    }
+
+    /** Throws unless a message to the actor of an entity may send. No other limit restricts the rate of these. */
+    void requireReserve(MessageTable table) {
+        if (table.count(MessageTable.OUTBOX) - RESERVE_COUNT >= context.settings.maxOutboxCount()
+                || table.outboxBytes() - RESERVE_BYTES >= context.settings.maxOutboxBytes()) {
+            throw outboxFull(table);
+        }
+    }
+
+    private ReplicationException.OutboxFull outboxFull(MessageTable table) {
+        return new ReplicationException.OutboxFull(
+                "The outbox of " + context.group() + " is full with " + table.count(MessageTable.OUTBOX)
+                        + " messages and " + table.outboxBytes()
+                        + " bytes (uitto.messages.max-outbox-messages, max-outbox-bytes). Retry later; \"uitto messages\" shows what delays them.");
     }
 
     private boolean isOutboxFull(MessageTable table) {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,6 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
@@ -136,6 +140,28 @@ class LargeMutableStateTest {
 
         KryoCodec codec = KryoCodec.get(KIT.system());
         assertArrayEquals(codec.toBytes(last.state()), codec.toBytes(replica));
+    }
+
+    @Test
+    void importedEventsThatShareANumberAreNotReportedAsALostChange() {
+        Logger logger = (Logger) LoggerFactory.getLogger("org.uitto.entity.internal.host.ActiveEntityCache");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        Entities state = leader.emptyState();
+        try {
+            for (int i = 0; i < 5; i++) {
+                List<OldEvent> events = List.of(new OldEvent(i + 1, List.of(1, 2)));
+                state = leader.handle(
+                                state, new EntityCommand.Import<>("room", "Old|", i, events, false, Rehearsal.asker()))
+                        .state();
+            }
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertEquals(List.of(), log.list);
+        assertEquals(SIZE + 9, ((List<?>) post(state, List.of()).reply()).size());
     }
 
     @Test

@@ -232,8 +232,11 @@ final class ActiveEntityCache<Command> {
      * Returns the entry that replaces {@code before} after an event. The first event after activation serializes the state
      * immediately, because the entity is probably one of very many and will be passivated before its next event. So does every event
      * at the memory limit, because a serialized record can be packed.
+     *
+     * @param isLatest whether no later event has been applied yet, which may have changed the same state in place
      */
-    ActiveEntity<Command> next(String id, ActiveEntity<Command> before, AppliedEvent<Object> applied) {
+    ActiveEntity<Command> next(
+            String id, ActiveEntity<Command> before, AppliedEvent<Object> applied, boolean isLatest) {
         EntityInstance<Command> instance = before.instance;
         long[] times = EntityEventHandler.timesOf(before.record);
         long sequenceNr = applied.event().sequenceNr();
@@ -245,9 +248,7 @@ final class ActiveEntityCache<Command> {
                     Objects.requireNonNull(before.record), change, codec, () -> detachedInstance(id));
             record = EntityRecord.of(version, times, sequenceNr);
             boolean isNewClass = eventCounts.getOrDefault(change.event().getClass(), 0) < FIRST_EVENTS;
-            boolean isLastOfCommand = !instance.runner().hasChangesAfter(sequenceNr);
-            if (isLastOfCommand
-                    && (isNewClass || version.events().size() >= instance.ownedSize / VALUES_PER_DEFERRED_EVENT)) {
+            if (isLatest && (isNewClass || version.events().size() >= instance.ownedSize / VALUES_PER_DEFERRED_EVENT)) {
                 state = replay(instance, record, state);
                 eventCounts.merge(change.event().getClass(), isNewClass ? 1 : 0, Integer::sum);
             }

@@ -72,7 +72,8 @@ final class EntityEventHandler<Command> {
         EntityTable after = entities;
         ActiveEntity<Command> current = entity;
         EntityRecord record = entities.find(slice, id);
-        for (AppliedEvent<Object> applied : events) {
+        for (int i = 0; i < events.size(); i++) {
+            AppliedEvent<Object> applied = events.get(i);
             EntityRecord before = record;
             if (applied.endsLife()) {
                 current = null;
@@ -80,7 +81,7 @@ final class EntityEventHandler<Command> {
             } else if (current == null) {
                 record = active.passivated(entity.instance(), applied);
             } else {
-                current = active.next(id, current, applied);
+                current = active.next(id, current, applied, i == events.size() - 1);
                 record = current.record();
             }
             after = record == null ? without(after, slice, id, before) : after.with(slice, id, before, record);
@@ -175,7 +176,7 @@ final class EntityEventHandler<Command> {
                             id,
                             record,
                             Objects.requireNonNull(
-                                    active.next(id, before, applied).record()));
+                                    active.next(id, before, applied, true).record()));
         } else if (event instanceof TimersSet set && record != null) {
             long[] times = set.times().stream().mapToLong(Long::longValue).toArray();
             return entities.with(slice, id, record, active.withTimes(id, record, times));

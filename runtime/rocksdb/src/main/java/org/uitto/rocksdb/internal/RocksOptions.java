@@ -67,8 +67,7 @@ final class RocksOptions implements AutoCloseable {
         Properties properties = new Properties();
         properties.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
         // Each flush and compaction rewrites the MANIFEST, which a purge relies on. RocksDB recommends that only for
-        // tests, but
-        // its Java API cannot change these options later. The MANIFEST has a few hundred bytes per table.
+        // tests, but its Java API cannot change these options later. The MANIFEST has a few hundred bytes per table.
         properties.setProperty("max_manifest_file_size", "1");
         properties.setProperty("max_manifest_space_amp_pct", "0");
         return Objects.requireNonNull(DBOptions.getDBOptionsFromProps(properties), "Unsupported version of rocksdbjni");

@@ -190,7 +190,7 @@ public final class HandlerRunner<Command, Event, State> {
         List<ChangeDetector> uncopied = new ArrayList<>();
         if (!events.isEmpty() && !isolation.declared.event().isImmutable()) {
             events = new ArrayList<>(events);
-            events.replaceAll(event -> isolation.copier.freeze(event, isolation.declared.event(), uncopied));
+            events.replaceAll(event -> isolation.copier.freeze(event, isolation.declared.event(), isMutable, uncopied));
         }
         return new Call<>(events, frozenParts(Inside.steps(effect), isMutable, uncopied), given, isMutable, uncopied);
     }
@@ -222,7 +222,7 @@ public final class HandlerRunner<Command, Event, State> {
     }
 
     private Object freeze(Object message, @Nullable List<ChangeDetector> uncopied) {
-        return isolation.copier.freeze(message, DeclaredType.UNKNOWN, uncopied);
+        return isolation.copier.freeze(message, DeclaredType.UNKNOWN, true, uncopied);
     }
 
     private static boolean hasCallback(List<? extends PostCommitSideEffect<?>> parts) {

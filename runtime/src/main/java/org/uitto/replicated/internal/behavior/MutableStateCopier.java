@@ -192,11 +192,12 @@ public final class MutableStateCopier {
      * Returns a copy of a value that leaves a handler, which no later change of the handler's objects can reach. Parts that serialization
      * would not preserve stay as they are, so that the round-trip check finds them.
      *
+     * @param isMutable whether the handler got a mutable state; otherwise the event handler cannot reach the value's arrays
      * @param uncopied receives a detector for the result if it still has such parts
      */
     @SuppressWarnings("unchecked")
-    <T> T freeze(T value, DeclaredType type, @Nullable List<ChangeDetector> uncopied) {
-        DeepCopy copy = DeepCopy.detached(value, type);
+    <T> T freeze(T value, DeclaredType type, boolean isMutable, @Nullable List<ChangeDetector> uncopied) {
+        DeepCopy copy = DeepCopy.detached(value, type, !isMutable);
         Object partial = copy.value();
         Object complete = completed(partial, copy);
         if (copy.isComplete()

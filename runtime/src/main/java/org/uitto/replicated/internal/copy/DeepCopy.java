@@ -30,6 +30,7 @@ public final class DeepCopy {
 
     private final long maxSize;
     private final boolean copiesViews;
+    private final boolean sharesArrays;
     private final Object value;
     private long size;
     private boolean isComplete = true;
@@ -45,15 +46,19 @@ public final class DeepCopy {
      * @param maxSize the {@link #size()} above which further primitive arrays are shared and the copy is incomplete
      */
     public DeepCopy(Object original, DeclaredType declared, long maxSize) {
-        this(original, declared, maxSize, false);
+        this(original, declared, maxSize, false, false);
     }
 
-    /** Copies {@code original} completely, and also the contents of its views of other collections, which may change later. */
-    public static DeepCopy detached(Object original, DeclaredType declared) {
-        return new DeepCopy(original, declared, Long.MAX_VALUE, true);
+    /** Copies {@code original} completely, and also the contents of its views of other collections, which may change later.
+     *
+     * @param sharesArrays whether arrays of primitives are known not to change, and so are not copied
+     */
+    public static DeepCopy detached(Object original, DeclaredType declared, boolean sharesArrays) {
+        return new DeepCopy(original, declared, Long.MAX_VALUE, true, sharesArrays);
     }
 
-    private DeepCopy(Object original, DeclaredType declared, long maxSize, boolean copiesViews) {
+    private DeepCopy(Object original, DeclaredType declared, long maxSize, boolean copiesViews, boolean sharesArrays) {
+        this.sharesArrays = sharesArrays;
         this.maxSize = maxSize;
         this.copiesViews = copiesViews;
         Object copy = copy(original, declared, null, 0);
@@ -117,7 +122,9 @@ public final class DeepCopy {
 
     private Object copyOnce(
             Object original, TypeLayout layout, DeclaredType declared, @Nullable Field holder, int depth) {
-        if (layout.kind == Kind.FLAT) {
+        if (layout.kind == Kind.FLAT && sharesArrays && original.getClass().isArray()) {
+            return original;
+        } else if (layout.kind == Kind.FLAT) {
             size += original.getClass().isArray() ? Array.getLength(original) / ARRAY_ELEMENTS_PER_VALUE : 0;
             return size > maxSize ? incomplete(original) : layout.shallowCopy(original);
         } else if (layout.kind == Kind.OPAQUE) {

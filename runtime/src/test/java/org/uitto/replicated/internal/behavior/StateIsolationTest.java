@@ -321,6 +321,31 @@ class StateIsolationTest {
     }
 
     @Test
+    void anArrayInAnEventIsCopiedOnlyIfTheStateIsMutable() {
+        record Fill<S>(byte[] bytes) implements Change<S> {
+            @Override
+            public void accept(S state) {
+                bytes[0] = 1;
+            }
+        }
+        Fill<String> forText = new Fill<>(new byte[1]);
+        Fill<Bean> forBean = new Fill<>(new byte[1]);
+
+        var immutable = new Subject<String>()
+                .handle("", any -> {}, List.of(forText))
+                .events()
+                .get(0);
+        var mutable = new Subject<Bean>()
+                .handle(new Bean(), any -> {}, List.of(forBean))
+                .events()
+                .get(0);
+
+        assertSame(forText, immutable.event().event());
+        assertEquals(0, forText.bytes[0], "the event handler changes its own copy");
+        assertNotSame(forBean.bytes, ((Fill<?>) mutable.event().event()).bytes);
+    }
+
+    @Test
     void theStateSharesNothingWithAnEvent() {
         record Put(List<String> names) implements Change<List<List<String>>> {
             @Override

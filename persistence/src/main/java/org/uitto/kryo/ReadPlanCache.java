@@ -40,8 +40,8 @@ final class ReadPlanCache {
                 latestSchema = written;
                 checkedVersionCount = 0;
                 isOtherVersion = written != null && ClassVersions.isOtherVersion(own, written);
-                if (isOtherVersion) {
-                    registry.versions().add(own);
+                if (written != null && isOtherVersion) {
+                    registry.versions().add(written, own);
                 }
             }
             latestSchemas = schemas;

@@ -54,6 +54,13 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
         return registered == null ? "class id " + id : registered.type().getName();
     }
 
+    @Override
+    public boolean isRemovedWithoutMigration(int id, String field) {
+        RegisteredType registered = table.byId(id);
+        Removed removed = registered == null ? null : registered.type().getAnnotation(Removed.class);
+        return removed != null && List.of(removed.withoutMigration()).contains(field);
+    }
+
     /** Returns the id of a class; 0 if it has none. */
     int idOf(Class<?> type) {
         RegisteredType registered = table.of(type);

@@ -143,7 +143,9 @@ public final class StoredValue {
         boolean hasHiddenChange = differences.classNames().isEmpty()
                 && !codec.versions().isDescribed(shapes.all())
                 && current.lengthBytes() != bytes.length;
-        if (differences.isLossy() || (hasHiddenChange && current.lengthBytes() < bytes.length)) {
+        if (differences.isLossy()
+                || codec.versions().mayNeedMigration(shapes::find)
+                || (hasHiddenChange && current.lengthBytes() < bytes.length)) {
             kept.addAll(namesIn(differences, codec));
             return null;
         }

@@ -5,13 +5,17 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The versions of the application's classes that have read older data, in this release or an earlier one. A version that has both an old
@@ -20,8 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClassVersions {
 
+    /** A version of a class, and another one that has read it. */
+    private record Reading(ClassSchema written, ClassSchema reader) {}
+
     private final LocalClasses registry;
-    private final Set<ClassSchema> migrating = new CopyOnWriteArraySet<>();
+    private final Set<Reading> readings = new CopyOnWriteArraySet<>();
+
+    /** The readings that release 0.4 has already ignored. Their values stay readable, but are not rewritten. */
+    private final Set<Reading> ignored = new CopyOnWriteArraySet<>();
 
     /** The classes of this node. */
     public interface LocalClasses {
@@ -30,6 +40,9 @@ public final class ClassVersions {
 
         String nameOf(int id);
 
+        /** Returns whether the class with this id declares that no field was filled from a removed one. */
+        boolean isRemovedWithoutMigration(int id, String field);
+
         Collection<RegisteredType> all();
     }
 
@@ -37,18 +50,46 @@ public final class ClassVersions {
         this.registry = registry;
     }
 
-    public void add(ClassSchema version) {
-        migrating.add(version);
+    public void add(ClassSchema written, ClassSchema reader) {
+        readings.add(new Reading(written, reader));
     }
 
-    /** Adds the versions that have written the values of one store, and the local ones that differ from them. */
+    /** Adds the versions that have written the values of one store, oldest first. Each, and the local one, has read those before it. */
     public void addAll(List<ClassSchema> stored) {
-        for (ClassSchema written : stored) {
-            ClassSchema own = registry.local(written.id());
-            if (own != null && isOtherVersion(own, written)) {
-                add(own);
-                add(written);
+        Map<Integer, Set<ClassSchema>> byId = new TreeMap<>();
+        stored.forEach(schema ->
+                byId.computeIfAbsent(schema.id(), id -> new LinkedHashSet<>()).add(schema));
+        byId.forEach((id, versions) -> {
+            ClassSchema own = registry.local(id);
+            if (own != null) {
+                addHistory(List.copyOf(versions), own);
             }
+        });
+    }
+
+    private void addHistory(List<ClassSchema> versions, ClassSchema own) {
+        for (int i = 0; i < versions.size(); i++) {
+            ClassSchema written = versions.get(i);
+            if (isOtherVersion(own, written)) {
+                add(written, own);
+            }
+            for (int j = i + 1; j < versions.size(); j++) {
+                Reading reading = new Reading(written, versions.get(j));
+                if (versions.subList(j + 1, versions.size()).stream()
+                        .anyMatch(later -> missingMigration(reading, later).isPresent())) {
+                    ignore(reading, own);
+                } else if (isOtherVersion(reading.reader, written)) {
+                    readings.add(reading);
+                }
+            }
+        }
+    }
+
+    private void ignore(Reading reading, ClassSchema own) {
+        if (!readings.contains(reading) && ignored.add(reading)) {
+            missingMigration(reading, own)
+                    .ifPresent(problem -> LoggerFactory.getLogger(ClassVersions.class)
+                            .warn("If the disk store still has such a state, it is read with a default: {}", problem));
         }
     }
 
@@ -63,43 +104,52 @@ public final class ClassVersions {
 
     /** Describes the migration that a value with these schemas needs, if the classes of this node no longer have it. */
     public Optional<String> missingMigration(IntFunction<@Nullable ClassSchema> writtenAs) {
-        for (ClassSchema between : migrating) {
-            ClassSchema written = writtenAs.apply(between.id());
-            ClassSchema own = registry.local(between.id());
-            if (written != null
-                    && own != null
-                    && !own.equals(written)
-                    && !own.equals(between)
-                    && !written.equals(between)) {
-                Optional<String> missing = missingMigration(written, between, own);
-                if (missing.isPresent()) {
-                    return missing;
-                }
+        return missingMigration(readings, writtenAs);
+    }
+
+    /** Returns whether a readable value with these schemas has a field that a restored migration may need. */
+    public boolean mayNeedMigration(IntFunction<@Nullable ClassSchema> writtenAs) {
+        return missingMigration(ignored, writtenAs).isPresent();
+    }
+
+    /** Returns a number that changes whenever {@link #missingMigration(IntFunction)} may have another result. */
+    public int count() {
+        return readings.size();
+    }
+
+    private Optional<String> missingMigration(Set<Reading> known, IntFunction<@Nullable ClassSchema> writtenAs) {
+        for (Reading reading : known) {
+            ClassSchema own = registry.local(reading.written.id());
+            Optional<String> problem = own != null && reading.written.equals(writtenAs.apply(own.id()))
+                    ? missingMigration(reading, own)
+                    : Optional.empty();
+            if (problem.isPresent()) {
+                return problem;
             }
         }
         return Optional.empty();
     }
 
-    /** Returns a number that changes whenever {@link #missingMigration} may have another result. */
-    public int count() {
-        return migrating.size();
-    }
-
-    private Optional<String> missingMigration(ClassSchema written, ClassSchema between, ClassSchema own) {
-        Optional<FieldSchema> source = written.parts().stream()
-                .filter(field -> has(between, field) && !has(own, field))
+    /** Describes the field that the earlier reader may have filled, and that {@code own} cannot fill. */
+    private Optional<String> missingMigration(Reading reading, ClassSchema own) {
+        Optional<FieldSchema> source = reading.written.parts().stream()
+                .filter(field -> has(reading.reader, field) && !has(own, field))
+                .filter(field -> !registry.isRemovedWithoutMigration(own.id(), field.name()))
                 .findFirst();
-        Optional<FieldSchema> target = addedField(written, between);
-        if (source.isPresent() && target.isPresent() && addedField(written, own).isPresent()) {
-            return Optional.of("it was stored before " + registry.nameOf(own.id()) + " had the field "
-                    + target.get().name()
-                    + ", which an earlier release may have filled from "
-                    + source.get().name()
-                    + ". Restore the field " + source.get().name()
-                    + " until \"uitto status\" shows no old version of the class;"
-                    + " see docs/guide/schema-evolution.md");
+        Optional<FieldSchema> target = addedField(reading.written, reading.reader);
+        if (source.isEmpty()
+                || target.isEmpty()
+                || addedField(reading.written, own).isEmpty()) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        return Optional.of("it was stored before " + registry.nameOf(own.id()) + " had the field "
+                + target.get().name()
+                + ", which an earlier release may have filled from "
+                + source.get().name()
+                + ". Restore the field " + source.get().name()
+                + " until \"uitto status\" shows no old version of the class. If no field was filled from it,"
+                + " add withoutMigration = \"" + source.get().name() + "\" to @Removed instead;"
+                + " see docs/guide/schema-evolution.md");
     }
 
     private static Optional<FieldSchema> addedField(ClassSchema before, ClassSchema after) {
@@ -138,14 +188,17 @@ public final class ClassVersions {
     /** Returns the versions for a snapshot; no bytes if there are none. */
     public byte[] toBytes() {
         Output output = new Output(64, -1);
-        migrating.forEach(version -> version.write(output));
+        for (Reading reading : readings) {
+            reading.written.write(output);
+            reading.reader.write(output);
+        }
         return output.toBytes();
     }
 
     /** Adds the result of {@link #toBytes}. */
     public void restore(byte[] bytes) {
         for (Input input = new Input(bytes); !input.end(); ) {
-            add(ClassSchema.read(input));
+            add(ClassSchema.read(input), ClassSchema.read(input));
         }
     }
 }

@@ -73,7 +73,10 @@ final class RecordRewriter {
      * @param progress empty if the checkpoint has none
      */
     void resume(byte[] progress) {
-        codec.schemas().forEach(schemas -> kryo.versions().addAll(schemas.all()));
+        kryo.versions()
+                .addAll(codec.schemas().stream()
+                        .flatMap(schemas -> schemas.all().stream())
+                        .toList());
         start(EntityTypeKey.SLICES);
         if (progress.length > 0) {
             ByteBuffer saved = ByteBuffer.wrap(progress);

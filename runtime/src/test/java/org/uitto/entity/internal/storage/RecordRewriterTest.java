@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.esotericsoftware.kryo.io.Output;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
@@ -55,6 +57,16 @@ class RecordRewriterTest {
 
     @Removed("cents")
     record Third(String money) {}
+
+    @Removed(value = "cents", withoutMigration = "cents")
+    record Unrelated(String money) {}
+
+    record Renamed(@Formerly("cents") long price, String money) {}
+
+    record Priced(long price, String money) {}
+
+    @Removed("money")
+    record Noted(long price, int note) {}
 
     public record Json(String money) {}
 
@@ -130,6 +142,43 @@ class RecordRewriterTest {
         assertEquals(
                 new Second(COUNT - 1, (COUNT - 1) + " ct"),
                 restored.record(COUNT - 1).state(restored.kryo));
+    }
+
+    @Test
+    void aFieldThatIsRemovedWithoutMigrationIsSkipped() throws Exception {
+        Release second = kryo(Second.class).opening(kryo(First.class).writing(First::new));
+        second.rewriter.step();
+
+        Release third = kryo(Unrelated.class).opening(second);
+        third.finish();
+
+        assertNull(((Unrelated) third.record(COUNT - 1).state(third.kryo)).money());
+        assertEquals(Set.of(), third.rewriter.classNames());
+    }
+
+    @Test
+    void aVersionThatPrecedesARecordIsNoMigrationOfIt() throws Exception {
+        Release second = kryo(Second.class).writing(id -> new Second(id, "any"));
+        Release renamed = kryo(Renamed.class).opening(second);
+        renamed.finish();
+        Release priced = kryo(Priced.class).opening(renamed).writing(id -> new Priced(id, "any"));
+
+        kryo(Noted.class).opening(priced).assertStates(id -> new Noted(id, 0));
+    }
+
+    @Test
+    void recordsThatTheFourthReleaseReadWithoutTheirMigrationStayReadableAndKeepTheirBytes() throws Exception {
+        Release fourth = kryo(First.class).writing(First::new);
+        for (Object state : List.of(new Second(1, "any"), new Third("any"))) {
+            fourth.codec.register(kryo(state.getClass()).kryo.rest(state).shapes());
+        }
+
+        Release third = kryo(Third.class).opening(fourth);
+        third.finish();
+
+        assertNull(((Third) third.record(5).state(third.kryo)).money());
+        assertEquals(Set.of(Third.class.getName()), third.rewriter.classNames());
+        kryo(Second.class).opening(third).assertStates(id -> new Second(id, id + " ct"));
     }
 
     @Test

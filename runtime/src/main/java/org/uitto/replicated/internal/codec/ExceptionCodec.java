@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.remote.serialization.ThrowableNotSerializableException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
@@ -82,9 +84,11 @@ final class ExceptionCodec {
                 output.writeBytes(writeCause(cause, depth + 1));
             }
             writeFields(output, fieldsOf(exception.getClass()), exception, 0);
-            if (!isCopyOf(exception, read(new Input(output.toBytes()), 0))) {
+            Throwable copy = read(new Input(output.toBytes()), 0);
+            if (!isCopyOf(exception, copy)) {
                 throw new IllegalArgumentException("its message depends on a field that is not serialized");
             }
+            var unused = copy.getCause(); // Throws if the class casts a cause that was replaced.
             return output.toBytes();
         } catch (Throwable e) {
             throw new IllegalArgumentException(
@@ -176,12 +180,27 @@ final class ExceptionCodec {
         List<Field> fields = fieldsOf(type);
         Throwable exception = create(type, message, cause);
         for (Field field : fields) {
-            Input value = values.get(field.getName());
+            Input value = valueOf(field, values);
             if (value != null) {
                 field.set(exception, readValue(value, field.getType(), 0));
             }
         }
         return exception;
+    }
+
+    /** Returns the stored value of a field, under its present or a former name. */
+    private static @Nullable Input valueOf(Field field, Map<String, Input> values) {
+        return namesOf(field)
+                .map(values::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Stream<String> namesOf(Field field) {
+        Formerly formerly = field.getAnnotation(Formerly.class);
+        return Stream.concat(
+                Stream.of(field.getName()), formerly == null ? Stream.empty() : Stream.of(formerly.value()));
     }
 
     private static Map<String, Input> readFields(Input input) {
@@ -202,10 +221,13 @@ final class ExceptionCodec {
         byte kind = input.readByte();
         if (kind == CONSTANT) {
             String name = input.readString();
-            return Arrays.stream(declared.getEnumConstants())
-                    .filter(constant -> ((Enum<?>) constant).name().equals(name))
-                    .findFirst()
-                    .orElseThrow();
+            for (Object constant : declared.getEnumConstants()) {
+                if (namesOf(declared.getDeclaredField(((Enum<?>) constant).name()))
+                        .anyMatch(name::equals)) {
+                    return constant;
+                }
+            }
+            throw new IllegalArgumentException(declared.getName() + " has no constant " + name);
         } else if (kind == RECORD && depth < MAX_DEPTH) {
             Map<String, Input> values = readFields(input);
             List<@Nullable Object> arguments = new ArrayList<>();

@@ -56,9 +56,14 @@ public final class CommandDigest {
     private static final List<Object> EMPTY = List.of(
             Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty(), Option.empty());
 
-    /** @param absent the value of a primitive field that was not stored */
+    /**
+     * A serialized field, or an enum constant.
+     *
+     * @param absent the value of a primitive field that was not stored
+     * @param isOnlyForKryo whether an annotation hides it from Jackson
+     */
     private record Property(
-            Field field, long name, @Nullable Object absent, boolean isDeclaredOrdered) {}
+            Field field, long name, @Nullable Object absent, boolean isDeclaredOrdered, boolean isOnlyForKryo) {}
 
     /** @param definition a hash of the names and types in the class */
     private record Description(List<Property> properties, List<String> removed, long definition) {}
@@ -211,6 +216,10 @@ public final class CommandDigest {
         description.removed.forEach(name -> foundRemoved.add(Long.hashCode(combine(identity, ofText(name)))));
         long sum = ofText(ScalaClasses.nameOf(value));
         for (Property property : description.properties) {
+            if (property.isOnlyForKryo
+                    && (idOf(codec, value) < 0 || codec.bindings().delegateFor(value) != null)) {
+                continue;
+            }
             Object part = ClassFields.read(property.field, value);
             long place = combine(identity, property.name);
             if (!isAbsent(part, property) && !isRemoved(identity, property)) {
@@ -276,17 +285,22 @@ public final class CommandDigest {
                 ? Arrays.stream(type.getDeclaredFields())
                         .filter(Field::isEnumConstant)
                         .toList()
-                : StructuralChecksum.serializedFields(type);
+                : ClassFields.of(type).stream()
+                        .filter(field -> ClassFields.isSerialized(field) && !ScalaClasses.isLazyVal(field))
+                        .toList();
+        List<Field> forJackson = type.isEnum() ? fields : StructuralChecksum.serializedFields(type);
         List<Property> properties = new ArrayList<>();
         long definition = 0;
         for (Field field : fields) {
             String declared = field.getGenericType().getTypeName();
+            long name = firstNameOf(field, fields);
             properties.add(new Property(
                     field,
-                    firstNameOf(field, fields),
+                    name,
                     field.getType().isPrimitive() ? Array.get(Array.newInstance(field.getType(), 1), 0) : null,
-                    ORDERED_TYPE.matcher(declared).find()));
-            definition += combine(ofText(field.getName()), ofText(declared));
+                    ORDERED_TYPE.matcher(declared).find(),
+                    !forJackson.contains(field)));
+            definition += combine(combine(name, ofText(field.getName())), ofText(declared));
         }
         Removed removed = type.getAnnotation(Removed.class);
         return new Description(
@@ -333,10 +347,17 @@ public final class CommandDigest {
         } else if (declared instanceof Class<?> type && type.isArray()) {
             next.add(type.getComponentType());
         } else if (declared instanceof Class<?> type && !ClassFields.isJdk(type) && found.add(type)) {
-            next.add(type.getSuperclass());
-            next.addAll(List.of(type.getInterfaces()));
-            next.addAll(List.of(Objects.requireNonNullElse(type.getPermittedSubclasses(), new Class<?>[0])));
-            DESCRIPTIONS.get(type).properties.forEach(property -> next.add(property.field.getGenericType()));
+            try {
+                next.add(type.getSuperclass());
+                next.addAll(List.of(type.getInterfaces()));
+                next.addAll(List.of(Objects.requireNonNullElse(type.getPermittedSubclasses(), new Class<?>[0])));
+                DESCRIPTIONS.get(type).properties.stream()
+                        .filter(property -> !property.isOnlyForKryo) // It may be a service, with countless classes.
+                        .forEach(property -> next.add(property.field.getGenericType()));
+            } catch (NoClassDefFoundError | TypeNotPresentException e) {
+                found.remove(type); // A library's class may name an optional dependency.
+                return;
+            }
         }
         next.forEach(each -> collect(each, found));
     }

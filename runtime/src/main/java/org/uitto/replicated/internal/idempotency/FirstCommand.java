@@ -20,9 +20,11 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
  *
  * @param description null if only the fingerprint is known, as in protocol version 4
  * @param bytes the command as a {@link StoredValue}; empty if it is not kept
+ * @param hasCallersClasses whether the leader that serialized it had the classes of its caller, and so has skipped nothing
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record FirstCommand(long fingerprint, @Nullable CommandDescription description, byte[] bytes) {
+record FirstCommand(
+        long fingerprint, @Nullable CommandDescription description, byte[] bytes, boolean hasCallersClasses) {
     private static final byte[] NOT_KEPT = {};
 
     /** The result of a comparison. */
@@ -37,7 +39,7 @@ record FirstCommand(long fingerprint, @Nullable CommandDescription description, 
 
     /** Returns what protocol version 4 keeps. */
     static FirstCommand ofFingerprint(long fingerprint) {
-        return new FirstCommand(fingerprint, null, NOT_KEPT);
+        return new FirstCommand(fingerprint, null, NOT_KEPT, false);
     }
 
     /**
@@ -55,7 +57,16 @@ record FirstCommand(long fingerprint, @Nullable CommandDescription description, 
                 bytes = NOT_KEPT; // A local caller's command need not be serializable.
             }
         }
-        return new FirstCommand(command.fingerprint(), description, bytes.length <= maxBytes ? bytes : NOT_KEPT);
+        boolean isKept = bytes.length > 0 && bytes.length <= maxBytes;
+        return new FirstCommand(
+                command.fingerprint(),
+                description,
+                isKept ? bytes : NOT_KEPT,
+                isKept && description != null && hasClasses(codec, command, description));
+    }
+
+    private static boolean hasClasses(KryoCodec codec, KeyedCommand command, CommandDescription description) {
+        return CommandDescription.of(codec, command.message(), false).classes() == description.classes();
     }
 
     /** A plain command can be described here if it has arrived unchanged, which only Kryo guarantees for the order of collections. */
@@ -93,8 +104,8 @@ record FirstCommand(long fingerprint, @Nullable CommandDescription description, 
         boolean haveSameClasses = first.classes() == second.classes();
         if (haveSameClasses
                 && first.unordered().equals(second.unordered())
-                && CommandDescription.of(codec, repeat.message(), false).classes() != second.classes()) {
-            return Match.DIFFERENT; // The callers may have fields that this node skips.
+                && !(hasCallersClasses && second.unordered().isEmpty() && hasClasses(codec, repeat, second))) {
+            return Match.DIFFERENT; // The difference may be in a field that a leader skips, or in a list next to a set.
         }
         Match match = compareValues(codec, repeat, second);
         return match == Match.UNKNOWN && haveSameClasses ? Match.DIFFERENT : match;
@@ -125,7 +136,7 @@ record FirstCommand(long fingerprint, @Nullable CommandDescription description, 
         }
     }
 
-    /** Writes all but the fingerprint: whether there is a description, its components, and the bytes after their length. */
+    /** Writes all but the fingerprint: whether there is a description, its components, the bytes after their length, and {@code hasCallersClasses}. */
     void write(Output output) {
         output.writeBoolean(description != null);
         if (description != null) {
@@ -140,6 +151,7 @@ record FirstCommand(long fingerprint, @Nullable CommandDescription description, 
         }
         output.writeVarInt(bytes.length, true);
         output.writeBytes(bytes);
+        output.writeBoolean(hasCallersClasses);
     }
 
     static FirstCommand read(long fingerprint, Input input) {
@@ -152,7 +164,7 @@ record FirstCommand(long fingerprint, @Nullable CommandDescription description, 
                         readPlaces(input),
                         readPlaces(input))
                 : null;
-        return new FirstCommand(fingerprint, description, input.readBytes(input.readVarInt(true)));
+        return new FirstCommand(fingerprint, description, input.readBytes(input.readVarInt(true)), input.readBoolean());
     }
 
     private static List<Integer> readPlaces(Input input) {

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.typesafe.config.ConfigFactory;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -21,6 +23,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.Formerly;
 
 class ErrorRepliesTest {
     private static final ActorSystem<Void> SYSTEM =
@@ -66,6 +69,24 @@ class ErrorRepliesTest {
         Opaque() {
             super("opaque");
         }
+    }
+
+    static final class Earlier extends RuntimeException {
+        final long cents = Long.parseLong("5");
+        final Reason reason = Reason.LIMIT;
+    }
+
+    enum Cause {
+        @Formerly("LIMIT")
+        QUOTA
+    }
+
+    /** The next version of {@link Earlier}. */
+    static final class Renamed extends RuntimeException {
+        @Formerly("cents")
+        long price;
+
+        Cause reason = Cause.QUOTA;
     }
 
     @AfterAll
@@ -117,6 +138,23 @@ class ErrorRepliesTest {
                 "opaque",
                 assertInstanceOf(ThrowableNotSerializableException.class, read(write(new Opaque())))
                         .originalMessage());
+    }
+
+    @Test
+    void anExceptionThatCannotReturnItsReplacedCauseIsReplaced() throws Exception {
+        assertInstanceOf(
+                ThrowableNotSerializableException.class,
+                read(write(new UncheckedIOException(new NoSuchFileException("file")))));
+    }
+
+    @Test
+    void aRenamedFieldOrConstantKeepsItsValue() throws Exception {
+        String bytes = new String(write(new Earlier()), StandardCharsets.ISO_8859_1);
+
+        Renamed copy = assertInstanceOf(
+                Renamed.class, read(bytes.replaceFirst("Earlier", "Renamed").getBytes(StandardCharsets.ISO_8859_1)));
+
+        assertEquals(List.of(5L, Cause.QUOTA), List.of(copy.price, copy.reason));
     }
 
     @Test

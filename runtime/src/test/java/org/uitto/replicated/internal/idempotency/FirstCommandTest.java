@@ -8,10 +8,14 @@ import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.UNKNO
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
+import java.lang.reflect.Constructor;
 import java.math.BigDecimal;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashSet;
@@ -62,6 +66,12 @@ class FirstCommandTest {
 
         record Plan(Collection<String> stops, Set<String> tags, LinkedHashMap<String, Integer> legs, Object any) {}
 
+        record Login(String user, @JsonIgnore String password) {}
+
+        record Sent(@Formerly("sum") long cents) {}
+
+        record Tours(List<Plan> plans) {}
+
         public record Rename(String name, int age, Collection<String> roles, Map<String, Integer> scores)
                 implements Json {}
     }
@@ -96,6 +106,10 @@ class FirstCommandTest {
         }
 
         record Plan(Collection<String> stops, Set<String> tags, LinkedHashMap<String, Integer> legs, Object any) {}
+
+        record Login(String user, @JsonIgnore String password) {}
+
+        record Sent(long cents) {}
 
         public record SetName(
                 String first, String last, long age, Collection<String> roles, Map<String, Integer> scores)
@@ -181,7 +195,10 @@ class FirstCommandTest {
             Old.Pay.class,
             Old.Refund.class,
             Old.Tip.class,
-            Old.Plan.class);
+            Old.Plan.class,
+            Old.Login.class,
+            Old.Sent.class,
+            Old.Tours.class);
     private static final Release NEW = Release.of(
             Forward.class,
             New.Pace.class,
@@ -190,7 +207,9 @@ class FirstCommandTest {
             New.Pay.class,
             New.Refund.class,
             New.Tip.class,
-            New.Plan.class);
+            New.Plan.class,
+            New.Login.class,
+            New.Sent.class);
     private static final List<Release> BOTH = List.of(OLD, NEW);
     private static final int KEPT = 1 << 16;
 
@@ -297,6 +316,7 @@ class FirstCommandTest {
         check(SAME, new Old.Tip(100), new New.Tip(100, 0, "EUR"));
         check(SAME, new New.Tip(100, 5, "SEK"), new New.Tip(100, 5, "SEK"));
         check(DIFFERENT, new New.Tip(100, 5, "SEK"), new New.Tip(100, 6, "SEK"));
+        check(DIFFERENT, new New.Tip(100, 5, "SEK"), new New.Tip(100, 0, "EUR"));
         check(DIFFERENT, List.of(NEW), KEPT, described(new Old.Tip(100)), described(new New.Tip(100, 5, "EUR")));
     }
 
@@ -362,6 +382,58 @@ class FirstCommandTest {
                 SAME,
                 new Old.Plan(List.of(), new TreeSet<>(Set.of("a", "b")), linked(), ""),
                 new New.Plan(List.of(), Set.of("b", "a"), linked(), ""));
+    }
+
+    @Test
+    void aSetDoesNotHideTheOrderOfAListInTheSameField() throws Exception {
+        Function<Collection<String>, Old.Plan> plan = stops -> new Old.Plan(stops, Set.of(), linked(), "");
+        Function<List<String>, KeyedCommand> tours =
+                stops -> described(new Old.Tours(List.of(plan.apply(colliding("x", "y")), plan.apply(stops))));
+
+        check(DIFFERENT, List.of(OLD), KEPT, tours.apply(List.of("a", "b")), tours.apply(List.of("b", "a")));
+    }
+
+    @Test
+    void aFieldThatKryoWritesCountsEvenIfJacksonIgnoresIt() throws Exception {
+        check(DIFFERENT, new Old.Login("ann", "one"), new Old.Login("ann", "two"));
+        check(DIFFERENT, new Old.Login("ann", "one"), new New.Login("ann", "two"));
+        check(SAME, new Old.Login("ann", "one"), new New.Login("ann", "one"));
+    }
+
+    @Test
+    void aRepeatIsRecognizedAfterAFormerNameIsRemoved() throws Exception {
+        check(SAME, new Old.Sent(5), new New.Sent(5));
+    }
+
+    static final class OptionalDependency {}
+
+    static final class Library {
+        @Nullable
+        OptionalDependency dependency;
+    }
+
+    record Fetch(@Nullable Library library) {}
+
+    @Test
+    void aDeclaredClassMayLackAnOptionalDependency() throws Exception {
+        URL classes = Fetch.class.getProtectionDomain().getCodeSource().getLocation();
+        try (URLClassLoader loader = new URLClassLoader(new URL[] {classes}, ClassLoader.getPlatformClassLoader()) {
+            @Override
+            protected Class<?> findClass(String name) throws ClassNotFoundException {
+                if (name.equals(OptionalDependency.class.getName())) {
+                    throw new ClassNotFoundException(name);
+                }
+                return super.findClass(name);
+            }
+        }) {
+            Constructor<?> constructor = loader.loadClass(Fetch.class.getName()).getDeclaredConstructors()[0];
+            constructor.setAccessible(true);
+
+            assertEquals(
+                    CommandDescription.of(OLD.kryo, new Fetch(null), false).content(),
+                    CommandDescription.of(OLD.kryo, constructor.newInstance((Object) null), false)
+                            .content());
+        }
     }
 
     @Test

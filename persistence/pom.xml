@@ -106,6 +106,7 @@
             <include>org/uitto/kryo/KryoRegistrations.java</include>
             <include>org/uitto/kryo/KryoSerializable.java</include>
             <include>org/uitto/kryo/Omission.java</include>
+            <include>org/uitto/kryo/NotMigrated.java</include>
             <include>org/uitto/kryo/Removed.java</include>
             <include>org/uitto/kryo/package-info.java</include>
             <include>org/uitto/log/Configuration.java</include>

@@ -15,10 +15,4 @@ import java.lang.annotation.Target;
 public @interface Removed {
     /** The removed names. */
     String[] value();
-
-    /**
-     * Those of the removed names from which no other field was ever filled. Data that is older than an added field is then read with that
-     * field's default, instead of being refused because a migration may be missing.
-     */
-    String[] withoutMigration() default {};
 }

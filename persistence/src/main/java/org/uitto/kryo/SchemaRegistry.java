@@ -57,8 +57,8 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
     @Override
     public boolean isRemovedWithoutMigration(int id, String field) {
         RegisteredType registered = table.byId(id);
-        Removed removed = registered == null ? null : registered.type().getAnnotation(Removed.class);
-        return removed != null && List.of(removed.withoutMigration()).contains(field);
+        NotMigrated declared = registered == null ? null : registered.type().getAnnotation(NotMigrated.class);
+        return declared != null && List.of(declared.value()).contains(field);
     }
 
     /** Returns the id of a class; 0 if it has none. */

@@ -148,7 +148,7 @@ public final class ClassVersions {
                 + source.get().name()
                 + ". Restore the field " + source.get().name()
                 + " until \"uitto status\" shows no old version of the class. If no field was filled from it,"
-                + " add withoutMigration = \"" + source.get().name() + "\" to @Removed instead;"
+                + " annotate the class with @NotMigrated(\"" + source.get().name() + "\") instead;"
                 + " see docs/guide/schema-evolution.md");
     }
 

@@ -31,6 +31,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.NotMigrated;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.internal.schema.VersionDifferences;
@@ -58,7 +59,8 @@ class RecordRewriterTest {
     @Removed("cents")
     record Third(String money) {}
 
-    @Removed(value = "cents", withoutMigration = "cents")
+    @Removed("cents")
+    @NotMigrated("cents")
     record Unrelated(String money) {}
 
     record Renamed(@Formerly("cents") long price, String money) {}

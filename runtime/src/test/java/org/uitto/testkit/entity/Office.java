@@ -39,6 +39,12 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
     /** Makes the creation of an office fail. */
     static volatile boolean isBroken;
 
+    /** The number of further creations that fail. */
+    static final AtomicInteger FAILURES = new AtomicInteger();
+
+    /** The number of offices that were created, on all nodes. */
+    static final AtomicInteger CREATIONS = new AtomicInteger();
+
     /** The number of messages of 1 MiB that the order "broadcast" has sent, to a type that no node hosts. */
     static final AtomicInteger BROADCASTS = new AtomicInteger();
 
@@ -72,9 +78,10 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
     private final TimerScheduler<Command> scheduler;
 
     private Office(TimerScheduler<Command> scheduler) {
-        if (isBroken) {
+        if (isBroken || FAILURES.getAndUpdate(count -> Math.max(0, count - 1)) > 0) {
             throw new IllegalStateException("Out of order");
         }
+        CREATIONS.incrementAndGet();
         this.scheduler = scheduler;
     }
 
@@ -110,7 +117,10 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
                         .none()
                         .thenSend(EntityTypeKey.create(Command.class, "Absent"), "x", new Fired("x".repeat(1 << 20)))
                         .thenRun((Records after) -> BROADCASTS.incrementAndGet());
-            } else if (state.isClosed()) {
+            } else if (state.isClosed()
+                    || (command instanceof Task task
+                            && task.text().equals("after first")
+                            && !state.all().contains("first"))) {
                 return Effect().stash();
             }
             return command instanceof Task task ? onTask(task) : Effect().persist(((Fired) command).timer() + " fired");
@@ -124,6 +134,8 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
             case "open", "look" -> recorded.thenUnstashAll();
             case "open only" -> Effect().persist("open").thenReply(order.replyTo(), after -> after);
             case "recreate" -> Effect().persist(List.of("deleted", "new")).thenReply(order.replyTo(), after -> after);
+            case "recreate longer" ->
+                Effect().persist(List.of("deleted", "new", "new", "new")).thenReply(order.replyTo(), after -> after);
             case "broadcast" ->
                 recorded.thenRun((Records after) ->
                         scheduler.startTimerWithFixedDelay(new Fired("broadcast"), Duration.ofMillis(200)));
@@ -142,6 +154,7 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
             case "throw" -> throw new IllegalStateException("Out of paper");
             case "unhandled" -> Effect().unhandled();
             case "unhandled and stop" -> Effect().unhandled().thenStop();
+            case "unhandled and unstash" -> Effect().unhandled().thenUnstashAll();
             case "too large" -> Effect().persist("x".repeat(70_000));
             case "bad reply" ->
                 Effect().persist("bad reply").thenReply(task.replyTo(), after -> {

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.testkit.entity.Office.KEY;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -18,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ReplicaInput.MemoryReport;
 import org.uitto.testkit.entity.Office.Order;
 import org.uitto.testkit.entity.Office.Records;
 import org.uitto.testkit.entity.Office.Task;
@@ -222,7 +226,12 @@ class StashTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"deleted, false, between", "deleted, true, between", "recreate, false, new between"})
+    @CsvSource({
+        "deleted, false, between",
+        "deleted, true, between",
+        "recreate, false, new between",
+        "recreate longer, false, new new new between"
+    })
     void theStashedFiringsOfARepeatingTimerEndWithTheEntity(String deletion, boolean restarts, String records) {
         simulate("", () -> {
             order("every");
@@ -260,6 +269,112 @@ class StashTest {
                         List.of("first", "second"), run.await(task("second")).sinceOpened());
             }
             assertEquals(List.of("first"), run.await(first).sinceOpened());
+        });
+    }
+
+    @Test
+    void aFiringDoesNotReachANewLifeAfterAFailoverDuringTheRelease() {
+        simulate("", () -> {
+            order("every");
+            var replies = Stream.generate(() -> task("task")).limit(20).toList();
+            run.runFor(Office.INTERVAL.plusSeconds(1));
+            order("deleted");
+            run.await(replies.get(4));
+
+            run.cluster().nodes().forEach(run.cluster().faults()::crash);
+            run.settle();
+
+            assertEquals(Collections.nCopies(20, "task"), order("get").all());
+        });
+    }
+
+    @Test
+    void aCommandThatStartsItsEntityAfterAFailedStartDoesNotOvertakeTheStash() {
+        simulate("", () -> {
+            var first = task("first");
+            order("open only");
+            try {
+                Office.isBroken = true;
+                restartAll();
+                runFor(1);
+                Office.isBroken = false;
+                Office.FAILURES.set(3); // Two lookups of the recovery policy, and the start.
+
+                assertRejected(task("second"), "stashed commands first");
+            } finally {
+                Office.isBroken = false;
+                Office.FAILURES.set(0);
+            }
+
+            assertEquals(List.of("first"), run.await(first).sinceOpened());
+            assertEquals(List.of("first", "second"), run.await(task("second")).sinceOpened());
+        });
+    }
+
+    @Test
+    void theCapacityCountsTheMessagesToSelfThatAreStashedNow() {
+        simulate("pekko.persistence.typed.stash-capacity = 2", () -> {
+            for (int round = 0; round < 2; round++) {
+                for (int i = 0; i < 3; i++) {
+                    order("schedule");
+                    runFor(2);
+                    order("look");
+                }
+
+                assertEquals(List.of("scheduled fired", "scheduled fired"), recordsAfterOpening());
+                order("close");
+            }
+        });
+    }
+
+    @Test
+    void aCancelledTimerLeavesTheStashSoThatItsEntityIsPassivated() {
+        simulate("", () -> {
+            order("at");
+            runFor(5);
+            order("cancel");
+            runFor(200);
+            Office.CREATIONS.set(0);
+
+            order("get");
+
+            assertEquals(1, Office.CREATIONS.get());
+        });
+    }
+
+    @Test
+    void aStashedCommandThatIsUnhandledCanReleaseTheStash() {
+        simulate("", () -> {
+            task("after first");
+            task("first");
+            var unhandled = task("unhandled and unstash");
+            task("last");
+
+            assertEquals(List.of("first", "last", "after first"), recordsAfterOpening());
+
+            assertRejected(unhandled, "unhandled");
+        });
+    }
+
+    private void reportMemoryLimit(Optional<String> limit) {
+        var cluster = run.cluster();
+        cluster.nodes()
+                .forEach(node ->
+                        cluster.tell(node, new GroupId(KEY.group()), new MemoryReport("other", limit, false, false)));
+    }
+
+    @Test
+    void anEntityRestartsWithItsStashAfterTheMemoryLimitHasRejectedAMessageToSelf() {
+        simulate("", () -> {
+            var first = task("first");
+            order("open only");
+            order("schedule");
+            reportMemoryLimit(Optional.of("1 MiB"));
+            runFor(3);
+            reportMemoryLimit(Optional.empty());
+            assertEquals(List.of("schedule"), order("get").sinceOpened());
+
+            assertEquals(List.of("schedule", "first"), run.await(first).sinceOpened());
         });
     }
 

@@ -1,5 +1,8 @@
 package org.uitto.entity.internal.host;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.actor.Stash;
@@ -7,6 +10,7 @@ import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.timers.FiredTimer;
+import org.uitto.entity.internal.timers.RepeatedFiring;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
@@ -29,6 +33,12 @@ final class Activation<Command> {
     final EntityInstance<Command> instance;
     final Stash<StashedCommand> stash = new Stash<>();
 
+    /** The one-time timers in the stash. */
+    final Set<FiredTimer> stashedTimers = new HashSet<>();
+
+    /** The number of its other items that are not replicated. */
+    int localCount;
+
     /** Why this node cannot read the next released command; null if it can. */
     @Nullable
     String readError;
@@ -36,7 +46,7 @@ final class Activation<Command> {
     /** The timer deadlines at its start, until the stash has offered the one-time timers that an earlier activation may have stashed. */
     long[] initialTimes = EntityRecord.NO_TIMERS;
 
-    /** The entity's sequence number at its start; -1 if it did not exist. */
+    /** The entity's sequence number at its start; -1 if it did not exist, or the previous activation has deleted it. */
     long initialSequenceNr;
 
     /** Its last entry in the cache, once its state has been deleted or replaced. */
@@ -55,6 +65,43 @@ final class Activation<Command> {
         this.id = instance.actor().entityId();
         this.instance = instance;
         this.lastCommandMillis = nowMillis;
+    }
+
+    void addToStash(StashedCommand item) {
+        stash.add(item);
+        if (item.command() instanceof FiredTimer timer) {
+            stashedTimers.add(timer);
+        } else if (item.number() == 0) {
+            localCount++;
+        }
+    }
+
+    /** Removes the next released item. */
+    void removeFromStash() {
+        StashedCommand item = stash.poll();
+        if (item != null && item.command() instanceof FiredTimer timer) {
+            stashedTimers.remove(timer);
+        } else if (item != null && item.number() == 0) {
+            localCount--;
+        }
+    }
+
+    /** Removes the stashed timers that are not in {@code times}, unless the stash is being released, which skips them. */
+    void retainTimers(List<Long> times) {
+        if (stashedTimers.isEmpty() || stash.peek() != null) {
+            return;
+        }
+        Set<FiredTimer> declared = new HashSet<>();
+        for (int i = 0; i < times.size(); i += 2) {
+            declared.add(new FiredTimer(times.get(i)));
+        }
+        if (stashedTimers.retainAll(declared)) {
+            stash.items().removeIf(item -> item.command() instanceof FiredTimer timer && !declared.contains(timer));
+        }
+    }
+
+    boolean isFiringOfEarlierLife(Object command) {
+        return command instanceof RepeatedFiring firing && firing.sequenceNr() > initialSequenceNr;
     }
 
     boolean hasStashedCommands() {

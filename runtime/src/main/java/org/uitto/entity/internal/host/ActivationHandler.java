@@ -151,7 +151,7 @@ final class ActivationHandler<Command> {
                 continueUnstashing(activation);
             }
             if (stashed != null) {
-                activation.stash.add(stashed);
+                activation.addToStash(stashed);
             }
             if (decision.has(Control.STOP)) {
                 activations.next(activation, Step.STOP);
@@ -208,9 +208,8 @@ final class ActivationHandler<Command> {
             Object command,
             Source source,
             List<EntityEvent> events) {
-        if (command instanceof FiredTimer) {
-            StashedCommand timer = new StashedCommand(0, command);
-            return activation.stash.items().contains(timer) ? null : timer;
+        if (command instanceof FiredTimer timer) {
+            return activation.stashedTimers.contains(timer) ? null : new StashedCommand(0, timer);
         } else if (source == Source.SELF) {
             return stashLocally(activation, command);
         } else if (source == Source.TIMER && !context.hasFifthVersion()) {
@@ -244,11 +243,7 @@ final class ActivationHandler<Command> {
 
     /** These items have a capacity of their own, because waiting messages can keep the replicated stash full. */
     private StashedCommand stashLocally(Activation<Command> activation, Object command) {
-        requireRoom(
-                activation,
-                activation.stash.items().stream()
-                        .filter(item -> item.number() == 0 && !(item.command() instanceof FiredTimer))
-                        .count());
+        requireRoom(activation, activation.localCount);
         return new StashedCommand(0, command);
     }
 
@@ -358,7 +353,7 @@ final class ActivationHandler<Command> {
         if (command instanceof KeyedCommand) { // The row of its key must be loaded and checked first.
             activations.next(activation, command);
             return Decision.none(entities);
-        } else if (command instanceof RepeatedFiring firing && firing.sequenceNr() > activation.initialSequenceNr) {
+        } else if (activation.isFiringOfEarlierLife(command)) {
             activations.next(activation, new Drop(next, Activations.DELETED));
             return Decision.none(entities);
         }
@@ -373,6 +368,7 @@ final class ActivationHandler<Command> {
         for (int i = fired.size() - 1; i >= 0; i--) {
             activation.stash.addReleased(new StashedCommand(0, fired.get(i)));
         }
+        activation.stashedTimers.addAll(fired);
     }
 
     /** Returns whether {@code stashed} is a durable message that was erased, or has returned to the inbox. */
@@ -387,7 +383,7 @@ final class ActivationHandler<Command> {
     }
 
     private void continueUnstashing(Activation<Command> activation) {
-        activation.stash.poll();
+        activation.removeFromStash();
         activations.next(activation, Step.UNSTASH);
     }
 

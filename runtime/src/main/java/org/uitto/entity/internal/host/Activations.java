@@ -67,6 +67,9 @@ final class Activations<Command> {
     /** The entities whose next command has waited for an attempt to start them. */
     private final Set<String> attempted = new HashSet<>();
 
+    /** The entities with a stash that one command has deleted and created again, until their next activation. */
+    private final Set<String> recreated = new HashSet<>();
+
     private @Nullable SliceRange range;
     private boolean isIdleCheckScheduled;
     private boolean hasEnded;
@@ -130,11 +133,16 @@ final class Activations<Command> {
     /** Returns the step that must precede a command, which would otherwise start its entity and overtake the stash; null if there is none. */
     @Nullable
     EntityCommand<Command> startBeforeCommand(EntityTable entities, String id) {
-        if (attempted.remove(id) || entities.mailboxOf(id).stash().isEmpty() || byId.containsKey(id)) {
+        if (attempted.remove(id) || !hasInactiveStash(entities, id)) {
             return null;
         }
         attempted.add(id);
         return new ActivationCommand<>(id, null, Step.START);
+    }
+
+    /** Returns whether an entity has stashed commands, but no activation that offers them. */
+    boolean hasInactiveStash(EntityTable entities, String id) {
+        return !entities.mailboxOf(id).stash().isEmpty() && !byId.containsKey(id);
     }
 
     /** Stops an entity and starts it again, even if it is not remembered, unless it was deleted or is being passivated. */
@@ -205,18 +213,36 @@ final class Activations<Command> {
                 new Activation<>(instance, context.clock().getAsLong());
         byId.put(activation.id, activation);
         cache.pin(activation.id);
-        entities.mailboxOf(activation.id)
-                .commands()
-                .forEach((number, command) -> activation.stash.add(new Activation.StashedCommand(number, command)));
         activation.lastStashNumber = entities.mailboxOf(activation.id).nextNumber() - 1;
         EntityRecord record = entities.find(definition.key.sliceOf(activation.id), activation.id);
         activation.initialTimes = EntityEventHandler.timesOf(record);
-        activation.initialSequenceNr = record == null ? -1 : record.sequenceNr();
+        activation.initialSequenceNr = recreated.remove(activation.id) || record == null ? -1 : record.sequenceNr();
+        entities.mailboxOf(activation.id).commands().forEach((number, command) -> load(activation, number, command));
         if (activation.hasStashedCommands()) {
             unstashAll(activation);
         }
         scheduleIdleCheck();
         return activation;
+    }
+
+    /** The firings of an earlier life go first: they must be dropped before other commands raise the sequence number that reveals them. */
+    private void load(Activation<Command> activation, long number, StoredValue command) {
+        Activation.StashedCommand item = new Activation.StashedCommand(number, command);
+        if (isFiringOfEarlierLife(activation, command)) {
+            activation.stash.addReleased(item);
+        } else {
+            activation.addToStash(item);
+        }
+    }
+
+    private boolean isFiringOfEarlierLife(Activation<Command> activation, StoredValue command) {
+        KryoCodec codec = KryoCodec.get(context.system());
+        try {
+            return command.className(codec).equals(RepeatedFiring.class.getName())
+                    && activation.isFiringOfEarlierLife(command.value(codec));
+        } catch (KryoSerializationException e) {
+            return false; // It is reported when it is released.
+        }
     }
 
     void unstashAll(Activation<Command> activation) {
@@ -266,13 +292,32 @@ final class Activations<Command> {
         scheduleIdleCheck();
     }
 
-    /** Restarts the entity whose state the events of one command have deleted or replaced. */
+    /** Restarts the entity whose state the events of one command have deleted or replaced, and removes the timers that they cancel from its stash. */
     void onProposed(EntityTable after, List<?> events) {
         Activation<Command> activation = events.get(0) instanceof EntityEvent first ? find(first.entityId()) : null;
-        if (activation != null && activation.evicted == null && replacesState(after, activation.id, events)) {
+        if (activation == null || activation.evicted != null) {
+            return;
+        } else if (replacesState(after, activation.id, events)) {
+            if (!after.mailboxOf(activation.id).stash().isEmpty() && recreates(events)) {
+                recreated.add(activation.id);
+            }
             activation.evicted = cache.evictPinned(activation.id);
             next(activation, Step.RESTART);
+            return;
         }
+        for (Object event : events) {
+            if (event instanceof EntityEvent.TimersSet set) {
+                activation.retainTimers(set.times());
+            }
+        }
+    }
+
+    /** Returns whether the first event of a life follows another event. */
+    private static boolean recreates(List<?> events) {
+        return events.stream()
+                .filter(EntityEvent.Happened.class::isInstance)
+                .skip(1)
+                .anyMatch(event -> ((EntityEvent.Happened) event).sequenceNr() == 1);
     }
 
     private boolean replacesState(EntityTable after, String id, List<?> events) {

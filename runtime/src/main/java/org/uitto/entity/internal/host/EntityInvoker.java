@@ -24,6 +24,7 @@ import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.KeyedCall;
+import org.uitto.replicated.internal.machine.TemporaryRejectionException;
 
 /** Activates one entity, passes a command to its {@link HandlerRunner}, and turns the decision into one of the group. */
 final class EntityInvoker<Command> {
@@ -62,6 +63,11 @@ final class EntityInvoker<Command> {
         return new Invocation(entities, id, activations, groupCount.isPending(entities));
     }
 
+    /** Like {@link #start}, for the command of a client, which must not overtake the stash. */
+    Invocation startForClient(EntityTable entities, String id) {
+        return startAfterStash(entities, id, groupCount.isPending(entities));
+    }
+
     /** Loads an entity for a read or an import, which start no activation. */
     Invocation startPassive(EntityTable entities, String id) {
         return new Invocation(entities, id, null, groupCount.isPending(entities));
@@ -69,7 +75,18 @@ final class EntityInvoker<Command> {
 
     /** Activates an entity for the command of one of its timers, which need not wait for the group count. */
     TimerOwner<Command> startForTimer(EntityTable entities, String id) {
-        return new Invocation(entities, id, activations, false);
+        return startAfterStash(entities, id, false);
+    }
+
+    /** An entity with a stash is started before each command. If that has failed, the command fails too, even if it can start the entity. */
+    private Invocation startAfterStash(EntityTable entities, String id, boolean awaitsGroupCount) {
+        boolean overtakes = activations != null && activations.activations.hasInactiveStash(entities, id);
+        Invocation invocation = new Invocation(entities, id, activations, awaitsGroupCount);
+        if (overtakes) {
+            throw new TemporaryRejectionException("Entity " + id + " of " + key.name()
+                    + " has just started after a failure, and handles its stashed commands first. Retry the command.");
+        }
+        return invocation;
     }
 
     /** The handling of one command by one entity. */

@@ -174,7 +174,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             if (envelope.message() instanceof StartEntity) {
                 return leader == null ? Decision.none(entities) : leader.start(entities, counted(envelope));
             }
-            return invoker.start(entities, counted(envelope))
+            return invoker.startForClient(entities, counted(envelope))
                     .handle(envelope.message(), ActivationHandler.Source.CLIENT);
         } else if (command instanceof ActivationCommand<Command> own) {
             return Objects.requireNonNull(leader).handle(entities, own);

@@ -43,6 +43,7 @@ final class Relay {
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(50);
+    private static final Duration NEW_PEER_DELAY = Duration.ofMillis(5);
     private static final long WARN_AFTER_MILLIS = 5_000;
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
     /** A former peer may no longer exist. */
@@ -289,8 +290,16 @@ final class Relay {
             highest.forEach((history, number) ->
                     table.raise(MessageTable.ACKNOWLEDGED, channel.receiver, history, channel.route.slices(), number));
         });
-        channel.isBusy = false;
         channel.failureCount = 0;
+        if (isPeer(committed, channel.receiver)) {
+            sendNext(channel);
+        } else { // Without a delay, empty batches would follow each other until the receiver's row is committed.
+            context.after(NEW_PEER_DELAY, () -> sendNext(channel));
+        }
+    }
+
+    private void sendNext(Channel channel) {
+        channel.isBusy = false;
         send(channel);
     }
 
@@ -324,10 +333,8 @@ final class Relay {
                     reply -> onRoutes(receiver, reply.routes()),
                     failure -> lookups.remove(receiver));
         }
-        context.after(Duration.ofNanos(Backoff.nanosAfter(FIRST_RETRY_DELAY, channel.failureCount)), () -> {
-            channel.isBusy = false;
-            send(channel);
-        });
+        context.after(
+                Duration.ofNanos(Backoff.nanosAfter(FIRST_RETRY_DELAY, channel.failureCount)), () -> sendNext(channel));
     }
 
     /** Batches that are still in flight do no harm, because the receiver drops duplicates. */

@@ -172,7 +172,7 @@ final class HistoryChecker {
         boolean isFirst = byId.getOrDefault(action.id(), List.of()).stream().noneMatch(positions::containsKey);
         require(isFirst, "A command or a key took effect twice", request);
         // A restore can bring back a stashed command that was refused after the backup.
-require(!request.isDenied() || request.mayBeUndone, "A command that was refused took effect", request);
+        require(!request.isDenied() || request.mayBeUndone, "A command that was refused took effect", request);
         positions.put(request, position);
         if (action.stops() || action.kind() == Kind.CLOSE) {
             stopped.add(entityId);

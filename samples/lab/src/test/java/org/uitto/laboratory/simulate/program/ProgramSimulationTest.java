@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs the first seeds of {@code simulate --programs}. A run throws if it differs from the reference model. */
 class ProgramSimulationTest {
@@ -43,6 +44,14 @@ class ProgramSimulationTest {
                     ProgramSimulation.run(seed).traceHash(),
                     ProgramSimulation.run(seed).traceHash());
         }
+    }
+
+    /** After the restore, each group has one voter. A relay that repeated its empty batch at once kept virtual time from advancing. */
+    @Tag("thorough")
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aRelayWaitsUntilItsFirstReceiverIsCommitted() {
+        assertTrue(run(88, 88).containsAll(Set.of("OPERATION: RESTORE", "PROGRAM: MESSAGES")));
     }
 
     @Tag("long")

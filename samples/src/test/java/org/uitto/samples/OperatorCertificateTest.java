@@ -274,7 +274,8 @@ class OperatorCertificateTest {
                         client,
                         RetirementMessage.ACTOR,
                         Report.class,
-                        replyTo -> new RetirementMessage.Retire(new GroupId("old"), true, replyTo))
+                        replyTo -> new RetirementMessage.Retire(
+                                new GroupId("old"), RetirementMessage.Step.DELETE, replyTo))
                 .join();
         assertTrue(direct.error().orElseThrow().contains(NEEDS));
 

@@ -92,6 +92,7 @@ public final class LogStore extends LogJournalActor {
     private final Replay replay = new Replay();
     private InMemoryLog recovering = new InMemoryLog();
     private long replayedTo;
+    private boolean isRetired;
 
     // The durable state.
     private final JournalRetention retention = new JournalRetention();
@@ -160,6 +161,7 @@ public final class LogStore extends LogJournalActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(LogMutations.class, this::replay)
+                .matchEquals(RETIREMENT_MARKER, marker -> isRetired = true)
                 .match(RecoveryCompleted.class, completed -> start())
                 .build();
     }
@@ -246,7 +248,14 @@ public final class LogStore extends LogJournalActor {
                 .map(StoredSnapshot::position)
                 .orElse(LogPosition.ZERO)
                 .index();
-        if (replayedTo > 0 && lastSequenceNr() > replayedTo) {
+        if (isRetired) {
+            String reason = "The Raft log " + persistenceId + " cannot be used, because \"retire\" was interrupted and"
+                    + " may have deleted a part of its entity type or actor. Deploy a release without that, and repeat"
+                    + " \"retire\" until it succeeds; see docs/operate/upgrade.md.";
+            owner.tell(new LogFailed(reason, new IllegalStateException(reason), false));
+            getContext().stop(getSelf());
+            return;
+        } else if (replayedTo > 0 && lastSequenceNr() > replayedTo) {
             failRecovery("it ends with sequence number " + replayedTo + ", but " + lastSequenceNr() + " was written");
             return;
         } else if (snapshotIndex < recovering.base().index()) {

@@ -53,6 +53,10 @@ public final class AdminClient {
                 system, Connections.of(system.settings().config()).encrypted(), remoting::select);
     }
 
+    ActorSystem<?> system() {
+        return system;
+    }
+
     Remoting remoting() {
         return remoting;
     }

@@ -9,10 +9,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.pattern.Patterns;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
 /**
@@ -24,9 +29,12 @@ public final class DeploymentCheck {
         /** It replies, and does not run the entity type or actor. */
         ABSENT,
         EMPTY,
+        LOADING,
         MAY_HAVE_LOG,
         UNRESPONSIVE
     }
+
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final AdminClient admin;
     private final Function<GroupId, List<String>> contacts;
@@ -47,15 +55,42 @@ public final class DeploymentCheck {
                 && replica.lastLog().index() == 0;
     }
 
-    /** Returns whether the group of {@code replica} has no data yet, because its bootstrap waits for a voter. */
-    public CompletionStage<Boolean> awaitsBootstrap(GroupStatus replica, Duration timeout) {
-        return isEmpty(replica) && replica.leader().isEmpty()
-                ? all(ask(replica, timeout)).thenApply(DeploymentCheck::awaitsBootstrap)
-                : completedFuture(false);
+    /**
+     * Returns whether the group of {@code replica} has no data yet, because its bootstrap waits for a voter. If a voter does not run the
+     * group, waits up to {@code timeout} for the replicas that are loading their logs.
+     *
+     * @param contact the address of {@code replica}
+     */
+    public CompletionStage<Boolean> awaitsBootstrap(GroupStatus replica, String contact, Duration timeout) {
+        return awaitsBootstrap(replica, contact, timeout, Deadline.in(admin.system(), timeout));
+    }
+
+    private CompletionStage<Boolean> awaitsBootstrap(
+            GroupStatus replica, String contact, Duration timeout, Deadline deadline) {
+        boolean isLoading = replica.role() == GroupStatus.Role.RECOVERING;
+        if (!isLoading && !(isEmpty(replica) && replica.leader().isEmpty())) {
+            return completedFuture(false);
+        }
+        return all(ask(replica, timeout)).thenCompose(voters -> {
+            if (!isLoading && !voters.contains(Voter.LOADING)) {
+                return completedFuture(awaitsBootstrap(voters));
+            } else if (!voters.contains(Voter.ABSENT) || voters.contains(Voter.MAY_HAVE_LOG) || deadline.isExpired()) {
+                return completedFuture(false);
+            }
+            return CompletionStageConverter.of(
+                            admin.system(),
+                            Patterns.after(
+                                    PAUSE,
+                                    admin.system(),
+                                    () -> admin.status(replica.group(), contact, false, timeout)))
+                    .thenCompose(status -> awaitsBootstrap(status.group(), contact, timeout, deadline))
+                    .exceptionally(failure -> false);
+        });
     }
 
     private static boolean awaitsBootstrap(List<Voter> voters) {
         return !voters.contains(Voter.MAY_HAVE_LOG)
+                && !voters.contains(Voter.LOADING)
                 && Collections.frequency(voters, Voter.EMPTY) < voters.size()
                 && 2 * Collections.frequency(voters, Voter.UNRESPONSIVE) < voters.size();
     }
@@ -82,31 +117,94 @@ public final class DeploymentCheck {
         return result;
     }
 
-    /** Records that {@code group} was partly deployed while this node was ready in its other groups. */
+    /**
+     * Returns whether a release is replacing all groups of this node. A majority of the voters must reply, and one must run only other types
+     * and actors. That voter or this node must have a log, which no node of a new cluster has.
+     */
+    CompletionStage<Boolean> isReplacingAll(List<GroupStatus> own, Duration timeout) {
+        List<GroupId> names = own.stream()
+                .map(replica -> SliceOwners.firstGroupOf(replica.group()))
+                .toList();
+        boolean hasLog = own.stream().anyMatch(DeploymentCheck::hasLog);
+        CompletableFuture<Boolean> hasOtherRelease = new CompletableFuture<>();
+        if (!hasLog && own.stream().allMatch(replica -> partlyDeployed.contains(replica.group()))) {
+            hasOtherRelease.complete(true); // The last node of the old release may be restarting.
+        }
+        List<String> voters = own.stream().flatMap(this::votersOf).distinct().toList();
+        CompletableFuture<Boolean> hasMajority = new CompletableFuture<>();
+        AtomicInteger replyCount = new AtomicInteger();
+        var unused = CompletableFuture.allOf(voters.stream()
+                        .map(contact -> admin.node(contact, timeout)
+                                .thenAccept(node -> {
+                                    if (runsOnlyOthers(node, names, hasLog)) {
+                                        hasOtherRelease.complete(true);
+                                    }
+                                    if (2 * replyCount.incrementAndGet() > voters.size()) {
+                                        hasMajority.complete(true);
+                                    }
+                                })
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
+                .handle((done, failure) -> hasOtherRelease.complete(false))
+                .thenRun(() -> hasMajority.complete(false));
+        return hasOtherRelease.thenCombine(hasMajority, Boolean::logicalAnd);
+    }
+
+    private static boolean runsOnlyOthers(NodeReplicas node, List<GroupId> names, boolean ownHasLog) {
+        List<GroupStatus> replicas =
+                node.statuses().stream().map(ReplicaStatus::group).toList();
+        return node.unresponsive().isEmpty()
+                && replicas.stream().noneMatch(replica -> names.contains(SliceOwners.firstGroupOf(replica.group())))
+                && replicas.stream().anyMatch(replica -> ownHasLog || hasLog(replica));
+    }
+
+    private static boolean hasLog(GroupStatus replica) {
+        return replica.lastLog().index() > 0;
+    }
+
+    /** Records that {@code group} was partly deployed while this node was ready. */
     void remember(GroupId group) {
         partlyDeployed.add(group);
     }
 
-    /** A node that joins the cluster knows no voters, and asks its contacts. */
-    private List<CompletionStage<Voter>> ask(GroupStatus replica, Duration timeout) {
+    /** A node that joins the cluster knows no voters, and uses its contacts. */
+    private Stream<String> votersOf(GroupStatus replica) {
         List<String> voters = replica.configuration().voters().stream()
                 .flatMap(node -> replica.configuration().contactOf(node).stream())
                 .toList();
         return (voters.isEmpty() ? contacts.apply(replica.group()) : voters)
-                .stream()
-                        .map(contact -> ask(replica.group(), ReplicaAddress.withoutStart(contact), timeout))
-                        .toList();
+                .stream().map(ReplicaAddress::withoutStart);
     }
 
-    private CompletionStage<Voter> ask(GroupId group, String contact, Duration timeout) {
-        GroupId first = SliceOwners.firstGroupOf(group);
-        return admin.groups(contact, timeout)
-                .thenCompose(groups -> groups.contains(group)
-                        ? admin.status(group, contact, false, timeout)
+    private List<CompletionStage<Voter>> ask(GroupStatus replica, Duration timeout) {
+        return votersOf(replica).map(contact -> ask(replica, contact, timeout)).toList();
+    }
+
+    /** A group that has a log is being removed only if the voter has started without it. */
+    private CompletionStage<Voter> ask(GroupStatus replica, String contact, Duration timeout) {
+        GroupId group = replica.group();
+        return admin.directory(contact, timeout)
+                .thenCompose(node -> {
+                    if (node.groups().contains(group)) {
+                        return admin.status(group, contact, false, timeout)
                                 .handle((status, failure) ->
-                                        status != null && isEmpty(status.group()) ? Voter.EMPTY : Voter.MAY_HAVE_LOG)
-                        : completedFuture(groups.contains(first) ? Voter.MAY_HAVE_LOG : Voter.ABSENT))
+                                        status == null ? Voter.MAY_HAVE_LOG : voterOf(status.group()));
+                    }
+                    boolean isStarting =
+                            node.groups().isEmpty() || node.version().orElse(1) == 0;
+                    return completedFuture(
+                            node.groups().contains(SliceOwners.firstGroupOf(group)) || (isStarting && hasLog(replica))
+                                    ? Voter.MAY_HAVE_LOG
+                                    : Voter.ABSENT);
+                })
                 .exceptionally(failure -> Voter.UNRESPONSIVE);
+    }
+
+    private static Voter voterOf(GroupStatus replica) {
+        if (replica.role() == GroupStatus.Role.RECOVERING) {
+            return Voter.LOADING;
+        }
+        return isEmpty(replica) ? Voter.EMPTY : Voter.MAY_HAVE_LOG;
     }
 
     private static CompletionStage<List<Voter>> all(List<CompletionStage<Voter>> replies) {

@@ -51,7 +51,7 @@ public record ReadinessCheck(
 
     /**
      * Checks the node, given the status of its replicas. Groups of which it is not a member, and those that a rolling update
-     * is adding or removing, are ignored, unless it has no others.
+     * is adding or removing, are ignored, unless it has no others and the update does not replace them all.
      */
     public CompletionStage<List<String>> of(NodeReplicas own) {
         if (own.statuses().isEmpty() && own.unresponsive().isEmpty()) {
@@ -60,22 +60,49 @@ public record ReadinessCheck(
         List<CompletableFuture<ReplicaReadiness>> checks = own.statuses().stream()
                 .map(replica -> readiness(replica).toCompletableFuture())
                 .toList();
-        return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new)).thenApply(done -> {
+        List<GroupStatus> replicas =
+                own.statuses().stream().map(ReplicaStatus::group).toList();
+        // Started now, so that a node that is down costs only one timeout.
+        CompletionStage<Boolean> isReplacingAll =
+                own.unresponsive().isEmpty() && replicas.stream().allMatch(ReadinessCheck::awaitsLeader)
+                        ? deployment.isReplacingAll(replicas, timeout)
+                        : CompletableFuture.completedFuture(false);
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new)).thenCompose(done -> {
             List<ReplicaReadiness> results =
                     checks.stream().map(CompletableFuture::join).toList();
-            boolean isMember = !own.unresponsive().isEmpty() || results.stream().anyMatch(ReplicaReadiness::isMember);
-            if (results.contains(ReplicaReadiness.READY)) {
-                results.forEach(readiness -> readiness.partlyDeployed().ifPresent(deployment::remember));
-            }
-            return Stream.of(
-                            own.unresponsive().stream().map(group -> group + ": its replica does not reply."),
-                            results.stream()
-                                    .filter(readiness -> readiness.isMember() || !isMember)
-                                    .flatMap(readiness -> readiness.obstacle().stream()),
-                            startedSince(own).map(group -> group + ": its replica has only just started."))
-                    .flatMap(obstacles -> obstacles)
-                    .toList();
+            return results.stream()
+                            .allMatch(readiness -> readiness.partlyDeployed().isPresent())
+                    ? isReplacingAll.thenApply(isReplacing -> reasons(own, results, isReplacing))
+                    : CompletableFuture.completedFuture(reasons(own, results, false));
         });
+    }
+
+    private static boolean awaitsLeader(GroupStatus replica) {
+        return !hasLeader(replica)
+                && replica.role() != Role.RECOVERING
+                && replica.trouble().isEmpty();
+    }
+
+    private static boolean hasLeader(GroupStatus replica) {
+        return replica.role() == Role.LEADER
+                || (replica.role() == Role.FOLLOWER && replica.leader().isPresent());
+    }
+
+    private List<String> reasons(NodeReplicas own, List<ReplicaReadiness> results, boolean isReplacingAll) {
+        boolean isMember = isReplacingAll
+                || !own.unresponsive().isEmpty()
+                || results.stream().anyMatch(ReplicaReadiness::isMember);
+        if (isReplacingAll || results.contains(ReplicaReadiness.READY)) {
+            results.forEach(readiness -> readiness.partlyDeployed().ifPresent(deployment::remember));
+        }
+        return Stream.of(
+                        own.unresponsive().stream().map(group -> group + ": its replica does not reply."),
+                        results.stream()
+                                .filter(readiness -> readiness.isMember() || !isMember)
+                                .flatMap(readiness -> readiness.obstacle().stream()),
+                        startedSince(own).map(group -> group + ": its replica has only just started."))
+                .flatMap(obstacles -> obstacles)
+                .toList();
     }
 
     private Stream<GroupId> startedSince(NodeReplicas own) {
@@ -86,8 +113,7 @@ public record ReadinessCheck(
 
     private CompletionStage<ReplicaReadiness> readiness(ReplicaStatus replica) {
         GroupStatus own = replica.group();
-        boolean hasLeader = own.role() == Role.LEADER
-                || (own.role() == Role.FOLLOWER && own.leader().isPresent());
+        boolean hasLeader = hasLeader(own);
         if (own.trouble().isPresent()) {
             return obstacle(own, own.trouble().get());
         } else if (!hasLeader || !own.configuration().isMember(own.node())) {

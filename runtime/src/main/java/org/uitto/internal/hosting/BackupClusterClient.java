@@ -111,7 +111,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
             return CompletableFuture.allOf(node.statuses().stream()
                             .map(ReplicaStatus::group)
                             .map(replica -> deployment
-                                    .awaitsBootstrap(replica, timeout)
+                                    .awaitsBootstrap(replica, contact, timeout)
                                     .thenAccept(hasNoData -> {
                                         if (!hasNoData) {
                                             groups.put(replica.group(), contacts(replica));

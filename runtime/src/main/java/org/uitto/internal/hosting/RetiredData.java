@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,8 +21,8 @@ import org.uitto.store.internal.LocalStoreFiles;
 import org.uitto.store.internal.StoreSettings;
 
 /**
- * Finds and deletes a node's data of an actor or an entity type that has no running replica. A group's log is deleted after its other data, so
- * that the group is found again after an interruption.
+ * Finds and deletes a node's data of an actor or an entity type that has no running replica. A marker in each log outlasts the other data, so
+ * that after an interruption the group is found again, and no replica of it starts.
  */
 record RetiredData(NodeEnvironment environment, NodeId self) {
     /** A node has a log of every group of its types, except those of splits that were cancelled while it was down. */
@@ -42,7 +43,25 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
         });
     }
 
-    /** Deletes the data, and returns the groups that had some. */
+    /** Marks the logs, starting with the first group, and returns their groups. */
+    CompletionStage<List<GroupId>> mark(GroupId name) {
+        return inLogs(name, Comparator.naturalOrder(), id -> run(done -> RetirementMarkerWriter.props(id, done)));
+    }
+
+    /** Deletes the markers, and returns their groups. The first group comes last, because a type cannot be used without it. */
+    CompletionStage<List<GroupId>> unmark(GroupId name) {
+        return inLogs(name, Comparator.reverseOrder(), this::delete);
+    }
+
+    private CompletionStage<List<GroupId>> inLogs(
+            GroupId name, Comparator<GroupId> order, Function<String, CompletionStage<Void>> step) {
+        return find(name)
+                .thenCompose(
+                        groups -> inTurn(groups.stream().sorted(order).toList(), group -> inGenerations(group, 1, step))
+                                .thenApply(done -> groups));
+    }
+
+    /** Deletes the data except for the markers, and returns the groups that had some. */
     CompletionStage<List<GroupId>> delete(GroupId name) {
         return find(name)
                 .thenCompose(groups -> delete(StoredGroups.layoutId(name.value(), self.value()))
@@ -105,16 +124,18 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
     private CompletionStage<Void> deleteGroup(GroupId group) {
         return ReplicaDeletion.deleteAllButLog(environment, group, this::delete)
                 .thenCompose(done -> environment.snapshotFolders(group).deleteRoot())
-                .thenCompose(done -> deleteLogs(group, 1));
+                .thenCompose(done ->
+                        inGenerations(group, 1, id -> run(deleted -> PersistentDataDeleter.props(id, 1, deleted))));
     }
 
-    /** Deletes the later generations first. */
-    private CompletionStage<Void> deleteLogs(GroupId group, int generation) {
+    /** Passes the persistence id of each generation of the log to {@code step}, the later ones first. */
+    private CompletionStage<Void> inGenerations(
+            GroupId group, int generation, Function<String, CompletionStage<Void>> step) {
         return probe(group, generation)
                 .thenCompose(contents -> contents == Contents.NEVER_WRITTEN
                         ? completedFuture(null)
-                        : deleteLogs(group, generation + 1)
-                                .thenCompose(done -> delete(LogStore.persistenceId(group, self, generation))));
+                        : inGenerations(group, generation + 1, step)
+                                .thenCompose(done -> step.apply(LogStore.persistenceId(group, self, generation))));
     }
 
     private CompletionStage<Contents> probe(GroupId group, int generation) {

@@ -18,6 +18,7 @@ import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.internal.retirement.RetirementMessage.Report;
 import org.uitto.internal.retirement.RetirementMessage.Retire;
+import org.uitto.internal.retirement.RetirementMessage.Step;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.tls.internal.operator.OperatorAccess;
@@ -85,24 +86,27 @@ final class RetirementAgent {
             return failedFuture(new IllegalStateException(refusal.get()));
         }
         prepareData.run();
-        if (request.deletes()) {
+        if (request.step() == Step.DELETE) {
             data.deleteLeftoverWorkingCopies();
         }
-        return executeUnlessStarted(request.name(), request.deletes());
+        return executeUnlessStarted(request.name(), request.step());
     }
 
-    /** A repeated request joins the deletion that is still in progress. */
-    private synchronized CompletionStage<List<GroupId>> executeUnlessStarted(GroupId name, boolean deletes) {
+    /** A step that changes data waits for the one that is still in progress. */
+    private synchronized CompletionStage<List<GroupId>> executeUnlessStarted(GroupId name, Step step) {
         if (started.contains(name)) {
             return failedFuture(new IllegalStateException(
                     "it has hosted " + name + " since its process started. Restart it with a release without that"));
-        } else if (!deletes) {
+        } else if (step == Step.LIST) {
             return data.find(name);
         }
-        return deletions.compute(
-                name,
-                (same, earlier) -> earlier != null && !earlier.isDone()
-                        ? earlier
-                        : data.delete(name).toCompletableFuture());
+        CompletableFuture<List<GroupId>> result = deletions
+                .getOrDefault(name, CompletableFuture.completedFuture(List.of()))
+                .exceptionally(earlierFailure -> List.of())
+                .thenCompose(earlier -> step == Step.MARK
+                        ? data.mark(name)
+                        : step == Step.DELETE ? data.delete(name) : data.unmark(name));
+        deletions.put(name, result);
+        return result;
     }
 }

@@ -1,6 +1,5 @@
 package org.uitto.internal.retirement;
 
-import static org.uitto.format.internal.WireFormat.BOOLEAN;
 import static org.uitto.format.internal.WireFormat.GROUP;
 import static org.uitto.format.internal.WireFormat.NODE;
 import static org.uitto.format.internal.WireFormat.TEXT;
@@ -9,6 +8,7 @@ import static org.uitto.format.internal.WireFormat.fields;
 import org.uitto.format.internal.WireFormat;
 import org.uitto.internal.retirement.RetirementMessage.Report;
 import org.uitto.internal.retirement.RetirementMessage.Retire;
+import org.uitto.internal.retirement.RetirementMessage.Step;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
@@ -17,7 +17,13 @@ public final class RetirementKryoRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
         registrations.register(
-                Retire.class, 692, fields(Retire.class, GROUP, BOOLEAN, WireFormat.ref(registrations.actorRefs())));
+                Retire.class,
+                692,
+                fields(
+                        Retire.class,
+                        GROUP,
+                        WireFormat.constant(Step.class),
+                        WireFormat.ref(registrations.actorRefs())));
         registrations.register(
                 Report.class, 693, fields(Report.class, NODE, GROUP.list(registrations.limits(), 1), TEXT.optional()));
     }

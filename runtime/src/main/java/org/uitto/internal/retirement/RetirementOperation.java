@@ -23,6 +23,7 @@ import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.retirement.RetirementMessage.Report;
 import org.uitto.internal.retirement.RetirementMessage.Retire;
+import org.uitto.internal.retirement.RetirementMessage.Step;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.GroupDirectory.Groups;
@@ -62,16 +63,18 @@ public record RetirementOperation(
     }
 
     private CompletionStage<Retirement> plan(Cluster cluster) {
-        return inNodes(cluster, false)
+        return inNodes(cluster, Step.LIST)
                 .thenCompose(stored -> inGroups(cluster, false).thenApply(waiting -> new Retirement(stored, waiting)));
     }
 
     /** Returns what was deleted. */
     public CompletionStage<Retirement> run() {
         return survey().thenCompose(cluster -> plan(cluster)
-                .thenCompose(accepted -> inNodes(cluster, true))
-                .thenCompose(deleted ->
-                        forget(cluster, new TreeMap<>()).thenApply(discarded -> new Retirement(deleted, discarded))));
+                .thenCompose(accepted -> inNodes(cluster, Step.MARK))
+                .thenCompose(marked -> inNodes(cluster, Step.DELETE))
+                .thenCompose(deleted -> forget(cluster, new TreeMap<>())
+                        .thenCompose(discarded -> inNodes(cluster, Step.UNMARK)
+                                .thenApply(unmarked -> new Retirement(deleted, discarded)))));
     }
 
     /** Repeats if there are new groups afterwards, because a split copies the peers of its parent. */
@@ -142,8 +145,8 @@ public record RetirementOperation(
                         .toList());
     }
 
-    private CompletionStage<Map<String, List<String>>> inNodes(Cluster cluster, boolean deletes) {
-        return each(cluster.nodes(), node -> ask(node, deletes)).thenApply(reports -> {
+    private CompletionStage<Map<String, List<String>>> inNodes(Cluster cluster, Step step) {
+        return each(cluster.nodes(), node -> ask(node, step)).thenApply(reports -> {
             Map<String, List<String>> byNode = new TreeMap<>();
             reports.values().stream()
                     .filter(report -> !report.groups().isEmpty())
@@ -154,12 +157,12 @@ public record RetirementOperation(
         });
     }
 
-    private CompletionStage<Report> ask(String node, boolean deletes) {
+    private CompletionStage<Report> ask(String node, Step step) {
         AdminClient admin = search.adminClient();
         return admin.askAsOperator(
                         admin.pathOf(RetirementMessage.ACTOR, node),
                         Report.class,
-                        replyTo -> new Retire(name, deletes, replyTo),
+                        replyTo -> new Retire(name, step, replyTo),
                         timeout)
                 .handle((report, failure) -> {
                     if (failure != null) {

@@ -6,6 +6,9 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** A persistent actor that keeps its events in the journal of the Raft logs, and takes no snapshots. */
 public abstract class LogJournalActor extends AbstractPersistentActor {
+    /** The last event of a log whose entity type or actor is being retired. It belongs to protocol version 5. */
+    protected static final String RETIREMENT_MARKER = "retired";
+
     @Override
     public String journalPluginId() {
         // Called by the superclass's constructor, when no field of a subclass is set yet.

@@ -80,7 +80,7 @@ final class PeerCluster extends SimulatedCluster {
         awaitDelivery();
     }
 
-    private void start(NodeId machine) {
+    void start(NodeId machine) {
         settings().configure(machine, machine.equals(CLIENT) ? nodes() : nodes().subList(0, 3));
         startProcess(machine, process -> {
             for (String name : List.of("A", "B")) {

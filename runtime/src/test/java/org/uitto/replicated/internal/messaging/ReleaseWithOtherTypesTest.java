@@ -159,16 +159,65 @@ class ReleaseWithOtherTypesTest {
     }
 
     @Test
-    void aNodeWithOnlyANewGroupOrWithoutAMajorityIsNotReady() {
+    void aBackupWaitsForANodeThatIsLoadingNewGroups(@TempDir Path folder) {
+        release("A");
+        cluster.startAll();
+        IntStream.range(0, 20).forEach(number -> cluster.hosted.add("solo" + number));
+        NodeId last = cluster.nodes().get(2);
+        cluster.faults.crash(last);
+        cluster.faults.start(last);
+
+        BackupReport backup = cluster.join(cluster.client()
+                .operations()
+                .backups()
+                .make(new Backups.Wanted(List.of(), folder.resolve("backup"), Optional.empty(), TIMEOUT)));
+
+        assertEquals(Map.of(), backup.failed());
+    }
+
+    @Test
+    void aReleaseReplacesTheOnlyType() {
+        release("A");
+        cluster.startAll();
+        release("solo");
+
+        update(2, 1, 0);
+
+        assertEquals(List.of(), cluster.linesOf("solo").texts("received", "A/s"));
+    }
+
+    @Test
+    void aNodeOfANewClusterIsNotReadyWhileTheOthersRunOtherGroups() {
+        List<NodeId> nodes = cluster.nodes();
+        release("A");
+        nodes.subList(0, 2).forEach(cluster::start);
+        release("solo");
+        cluster.start(nodes.get(2));
+        cluster.world().runFor(Duration.ofSeconds(3));
+
+        nodes.forEach(node -> assertTrue(cluster.reasonsOf(node).toString().contains("not all of its members run it")));
+    }
+
+    @Test
+    void aVoterThatHasNotStartedItsGroupsYetDoesNotCountAsHavingRemovedThem() {
+        release("A");
+        cluster.startAll();
+        List<NodeId> nodes = cluster.nodes();
+        nodes.subList(1, 3).forEach(cluster.faults::crash);
+        release();
+        cluster.faults.start(nodes.get(1));
+        cluster.world().runFor(Duration.ofSeconds(3));
+
+        String reasons = cluster.reasonsOf(nodes.get(0)).toString();
+
+        assertTrue(reasons.contains("and knows no leader"), reasons);
+    }
+
+    @Test
+    void aNodeWithANewGroupIsNotReadyWithoutAMajority() {
         release("A");
         cluster.startAll();
         NodeId last = cluster.nodes().get(2);
-        release("solo");
-        cluster.faults.crash(last);
-        cluster.faults.start(last);
-        cluster.world().runFor(Duration.ofSeconds(3));
-        assertTrue(cluster.reasonsOf(last).toString().contains("not all of its members run it"));
-
         release("A", "solo");
         update(2);
         cluster.nodes().subList(0, 2).forEach(cluster.faults::crash);
@@ -336,6 +385,45 @@ class ReleaseWithOtherTypesTest {
         removeB();
 
         assertRefused("needs protocol version 5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6})
+    void aTypeDoesNotStartAfterAnInterruptedRetirement(int deletedCount) {
+        removeB();
+        long before = logsWithEntries();
+        var unused = cluster.client().operations().retire(B, TIMEOUT);
+        assertTrue(cluster.world().runUntil(() -> logsWithEntries() <= before - deletedCount, PeerCluster.LIMIT));
+        release("A", "B", "solo");
+        cluster.restartAll();
+        cluster.restartClient();
+        cluster.world().runFor(Duration.ofSeconds(5));
+
+        for (NodeId node : cluster.nodes()) {
+            String reasons = cluster.reasonsOf(node).toString();
+            assertTrue(reasons.contains("repeat \"retire\" until it succeeds"), reasons);
+        }
+        assertThrows(CompletionException.class, () -> cluster.join(cluster.<Peer.Lines>ask("B/r", Peer.Get::new)));
+
+        release("A", "solo");
+        cluster.restartAll();
+        cluster.nodes().forEach(cluster::awaitReady);
+        retire(B);
+        release("A", "B", "solo");
+        update(2, 1, 0);
+        cluster.restartClient();
+        send("A/s", "B/r", "new");
+        cluster.awaitDelivery();
+        assertEquals(List.of("new"), cluster.linesOf("B/r").texts("received", "A/s"));
+    }
+
+    /** Counts the logs of B that have more events than the marker of a retirement. */
+    private long logsWithEntries() {
+        return cluster.nodes().stream()
+                .flatMap(node -> Stream.of(B, "entities2-B")
+                        .map(group -> cluster.world().disks().of(node).events("uitto/" + group + "/" + node)))
+                .filter(events -> events.range(1, Long.MAX_VALUE).size() > 1)
+                .count();
     }
 
     @ParameterizedTest

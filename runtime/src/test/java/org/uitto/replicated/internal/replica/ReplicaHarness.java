@@ -109,7 +109,10 @@ public final class ReplicaHarness implements AutoCloseable {
                 notices -> {
                     given.complete(notices);
                     return Behaviors.receiveMessage(input -> {
-                        raft.getRef().tell(input);
+                        // A status request makes the replica search its log for old class versions, at any later time.
+                        if (!(input instanceof RaftInput.GetEntries)) {
+                            raft.getRef().tell(input);
+                        }
                         return Behaviors.same();
                     });
                 },

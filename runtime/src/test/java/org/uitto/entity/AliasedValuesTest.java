@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -102,8 +103,8 @@ class AliasedValuesTest {
                 .seeds(1, 1)
                 .check(run -> {
                     for (int size : List.of(10, 500)) {
-                        checkOut(run, system.get(), size, false);
-                        checkOut(run, system.get(), size, true);
+                        checkOut(run, Objects.requireNonNull(system.get()), size, false);
+                        checkOut(run, Objects.requireNonNull(system.get()), size, true);
                     }
                 });
     }
@@ -128,7 +129,7 @@ class AliasedValuesTest {
 
         int sold = hasKey
                 ? run.ask(KEY, id, checkOut)
-                : run.await(run.entityRefFor(KEY, id).ask(checkOut::apply, TIMEOUT));
+                : run.await(run.entityRefFor(KEY, id).ask(checkOut, TIMEOUT));
         run.settle(); // Also compares the leader's state with those that the followers have computed from the log.
 
         assertEquals(size, sold, id);

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
@@ -71,8 +72,20 @@ final class ProgramClient {
         isStopped = true;
     }
 
+    /** A read whose process was killed never completes, and has no effect to wait for. */
+    private Stream<Request> pending() {
+        return requests.stream()
+                .filter(request ->
+                        request.isInProgress() && !(request.isAbandoned && request.action.kind() == Kind.GET));
+    }
+
+    /** Describes the first few requests that have no outcome. */
+    String describePending() {
+        return scheduledCount + " scheduled, and " + pending().limit(5).toList();
+    }
+
     boolean isIdle() {
-        return scheduledCount == 0 && requests.stream().noneMatch(Request::isInProgress);
+        return scheduledCount == 0 && pending().findAny().isEmpty();
     }
 
     /** Replaces the client's process. Its requests with keys are repeated by the new one. */

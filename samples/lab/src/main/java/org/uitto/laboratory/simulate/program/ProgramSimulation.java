@@ -171,8 +171,9 @@ public final class ProgramSimulation {
         long endNanos = world.nowNanos() + SETTLING_LIMIT.toNanos();
         Map<String, Long> sums = new TreeMap<>();
         while (true) {
-            Optional<String> pending =
-                    client.isIdle() ? cluster.pendingWork() : Optional.of("a command has no outcome");
+            Optional<String> pending = client.isIdle()
+                    ? cluster.pendingWork()
+                    : Optional.of("a command has no outcome: " + client.describePending());
             Map<String, View> states = new TreeMap<>();
             List<Request> reads = Stream.concat(client.entityIds.stream(), Stream.of(ProgramClient.IDLE_ENTITY))
                     .map(id -> client.send(id, Kind.GET))

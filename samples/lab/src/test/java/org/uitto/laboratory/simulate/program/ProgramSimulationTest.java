@@ -54,6 +54,12 @@ class ProgramSimulationTest {
         assertTrue(run(88, 88).containsAll(Set.of("OPERATION: RESTORE", "PROGRAM: MESSAGES")));
     }
 
+    @Tag("thorough")
+    @Test
+    void aRunSettlesAlthoughTheReadOfAKilledClientNeverCompletes() {
+        assertTrue(run(627, 627).contains("OPERATION: UPDATE"));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

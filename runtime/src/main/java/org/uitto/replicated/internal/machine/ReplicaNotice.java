@@ -5,7 +5,7 @@ import org.uitto.log.Lineage;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.internal.protocol.Rejection;
 
-/** What a replica tells its {@link StateMachine}. A notice changes no state, except through the commands that it causes. */
+/** A notice from a replica to its {@link StateMachine}. It changes no state, except through the commands that it causes. */
 public sealed interface ReplicaNotice {
     /** A signal for the application, with the committed state. */
     record Signaled(ReplicaSignal signal) implements ReplicaNotice {}

@@ -21,7 +21,7 @@ public interface RowHost {
     /** A group and its slices. */
     record Route(String group, Slices slices) {}
 
-    /** What an event has done, or a command is about to do, to the stash of an entity. */
+    /** A change to the stash of an entity that an event has made or a command is about to make. */
     sealed interface StashChange {
         record Added(String entityId, long number) implements StashChange {}
 

@@ -25,7 +25,7 @@ final class StoredValueCheck {
 
     private static final int BYTES_PER_STEP = 256 << 10;
 
-    /** What each value counts in addition to its length. */
+    /** The number of bytes that each value counts in addition to its length. */
     private static final int BYTES_PER_VALUE = 256;
 
     final Set<Use> found = new HashSet<>();

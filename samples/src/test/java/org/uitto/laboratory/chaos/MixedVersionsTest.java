@@ -11,16 +11,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.cluster.NodeHostPlacement;
 import org.uitto.samples.Main;
 import org.uitto.samples.ReleasedJar;
+import org.uitto.samples.TestJvm;
 
 /**
  * A rolling update from a released version to this one, and a rolling downgrade, under load. In the mixed clusters each
@@ -40,6 +44,9 @@ class MixedVersionsTest {
     private static final long SEED = 41;
 
     private final List<String> released = new ArrayList<>(LocalCluster.NODES);
+
+    @TempDir
+    private Path folder = Path.of("");
 
     @Tag("long")
     @Test
@@ -82,7 +89,7 @@ class MixedVersionsTest {
                         "the release agrees on its version");
             }
             mix.updateAndRollBackTwoNodes();
-            CommandResult refused = mix.client(LocalCluster.OWN_CLASS_PATH, "upgrade", "--yes");
+            CommandResult refused = mix.client(TestJvm.command(), "upgrade", "--yes");
             assertEquals(1, refused.exitCode(), refused.text());
             assertTrue(refused.text().contains("[a, b]"), refused.text());
             mix.change("c", mix.jar);
@@ -100,7 +107,22 @@ class MixedVersionsTest {
 
     /** Runs {@code scenario} on a cluster under load whose nodes all start from {@code jar}. */
     private void run(String jar, Scenario scenario) throws Exception {
-        LocalCluster.Options options = new LocalCluster.Options(SETTINGS, LocalCluster.Options.QUICK_START_SMALL_HEAP);
+        NodeHostPlacement withArchive = new NodeHostPlacement() {
+            @Override
+            public List<String> nodes() {
+                return LocalCluster.NODES;
+            }
+
+            @Override
+            public Map<String, String> environment(String node) {
+                // This variable overrides the command line, which names the archive of the present version.
+                return released.contains(node) && Files.exists(archive())
+                        ? Map.of("_JAVA_OPTIONS", "-XX:SharedArchiveFile=" + archive())
+                        : Map.of();
+            }
+        };
+        LocalCluster.Options options =
+                new LocalCluster.Options(SETTINGS, LocalCluster.Options.QUICK_START_SMALL_HEAP).at(withArchive);
         try (LocalCluster nodes = LocalCluster.create(MixedCluster.ACTORS, options)) {
             nodes.nodes().forEach(node -> nodes.runFrom(node, jar));
             nodes.startAll();
@@ -110,6 +132,11 @@ class MixedVersionsTest {
                 scenario.run(new Mix(cluster, jar));
             }
         }
+    }
+
+    /** The class data archive of the release. Its first client writes it, and all its later processes start faster. */
+    private Path archive() {
+        return folder.resolve("released.jsa");
     }
 
     /** The exit code and the output of a command. */
@@ -146,9 +173,7 @@ class MixedVersionsTest {
                 change(node, LocalCluster.OWN_CLASS_PATH);
             }
             cluster.await(
-                    () -> client(LocalCluster.OWN_CLASS_PATH, "upgrade", "--yes")
-                                    .exitCode()
-                            == 0,
+                    () -> client(TestJvm.command(), "upgrade", "--yes").exitCode() == 0,
                     "all groups agree on the present version");
             lead("a", "c", true);
             askWithReleasedClient();
@@ -224,17 +249,23 @@ class MixedVersionsTest {
         }
 
         private CommandResult releasedClient(String... command) {
-            return client(jar, command);
+            return client(
+                    List.of(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:+UseSerialGC",
+                            "-XX:TieredStopAtLevel=1",
+                            "-Xlog:disable",
+                            (Files.exists(archive()) ? "-XX:SharedArchiveFile=" : "-XX:ArchiveClassesAtExit=")
+                                    + archive(),
+                            "-cp",
+                            jar),
+                    command);
         }
 
-        private CommandResult client(String classPath, String... command) {
-            List<String> line = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:+UseSerialGC",
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    classPath,
-                    Main.class.getName()));
+        private CommandResult client(List<String> jvm, String... command) {
+            List<String> line = new ArrayList<>(jvm);
+            line.add(Main.class.getName());
             line.addAll(List.of(command));
             line.addAll(List.of("--config", cluster.nodes.clientConfig().toString(), "--timeout", "60"));
             try {

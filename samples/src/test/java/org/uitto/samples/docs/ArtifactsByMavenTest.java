@@ -82,7 +82,8 @@ class ArtifactsByMavenTest {
     @BeforeAll
     static void install() throws Exception {
         sandbox = new MavenSandbox(folder);
-        sandbox.install("mvn -Plibrary");
+        // No project here needs the source and Javadoc jars, which TutorialByMavenTest checks.
+        sandbox.install("mvn -Plibrary -pl samples,runtime/bom -am -Ddocumentation.phase=none");
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,16 +26,17 @@ import org.uitto.samples.ReleasedJar;
 @Timeout(300)
 class ReleasedSourcesTest {
     @TempDir
-    private Path folder = Path.of("");
+    private static Path folder = Path.of("");
 
-    private Path sources = Path.of("");
+    private static Path sources = Path.of("");
 
-    @BeforeEach
-    void find() {
+    @BeforeAll
+    static void compileMainAndTests() throws IOException {
         sources = Path.of(ReleasedJar.path()).resolveSibling("../src").normalize();
         assumeTrue(
                 Files.isDirectory(sources),
                 "The jar of version 0.1 is not in a checkout: " + sources + " does not exist");
+        compiled("test", compiled("main"));
     }
 
     /** The libraries of this version and what they depend on, without its samples. */
@@ -44,11 +45,11 @@ class ReleasedSourcesTest {
                 .filter(entry -> !entry.contains("samples"));
     }
 
-    private String classPath(Stream<Path> own) {
+    private static String classPath(Stream<Path> own) {
         return Stream.concat(own.map(Path::toString), libraries()).collect(Collectors.joining(File.pathSeparator));
     }
 
-    private Path compiled(String part, Path... others) throws IOException {
+    private static Path compiled(String part, Path... others) throws IOException {
         Path classes = folder.resolve(part);
         List<String> arguments = new ArrayList<>(
                 List.of("-nowarn", "-proc:none", "-cp", classPath(Stream.of(others)), "-d", classes.toString()));
@@ -63,8 +64,8 @@ class ReleasedSourcesTest {
     @ParameterizedTest
     @ValueSource(strings = {"counter.CounterTest", "chat.RoomTest", "chat.RoomStateTest"})
     void theTestsOfItsSamplesPass(String test) throws IOException, InterruptedException {
-        Path main = compiled("main");
-        Path tests = compiled("test", main);
+        Path main = folder.resolve("main");
+        Path tests = folder.resolve("test");
         Path output = folder.resolve("output");
 
         Process run = new ProcessBuilder(

@@ -281,7 +281,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Sets the class path for later starts of {@code node}, for example the jar of another version. */
     public synchronized void runFrom(String node, String classPath) {
-        classPaths.put(node, classPath);
+        classPaths.put(node, classPath.equals(OWN_CLASS_PATH) ? NODE_CLASS_PATH : classPath);
     }
 
     /** Kills {@code node} with SIGKILL, if it is running. */

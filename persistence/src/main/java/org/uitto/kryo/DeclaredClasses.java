@@ -70,10 +70,13 @@ final class DeclaredClasses {
         this.searchesClassPath = searchesClassPath;
     }
 
-    /** @param searchesClassPath whether to include the cases of Scala's sealed traits, which no class file lists */
+    /** @param searchesClassPath whether to include the cases of Scala's sealed traits and its value classes, which no class file lists */
     static Set<Class<?>> by(Collection<Class<?>> roots, RegistrationTable explicit, boolean searchesClassPath) {
         DeclaredClasses search = new DeclaredClasses(explicit, searchesClassPath);
         roots.forEach(search::visit);
+        if (searchesClassPath) {
+            search.visitValueClasses();
+        }
         return search.found;
     }
 
@@ -134,6 +137,30 @@ final class DeclaredClasses {
             ClassPathIndex.subtypesOf(type, type.getClassLoader()).stream()
                     .filter(Product.class::isAssignableFrom)
                     .forEach(this::visit);
+        }
+    }
+
+    /** Scala 3 declares a {@code List[Id]} as a list of what the value class {@code Id} wraps, but its elements are {@code Id} objects. */
+    private void visitValueClasses() {
+        List<ClassLoader> loaders = found.stream()
+                .filter(Product.class::isAssignableFrom)
+                .map(Class::getClassLoader)
+                .distinct()
+                .toList();
+        for (ClassLoader loader : loaders) {
+            ClassPathIndex.valueClassesOf(loader).stream()
+                    .filter(this::wrapsDeclaredType)
+                    .forEach(this::visit);
+        }
+    }
+
+    private boolean wrapsDeclaredType(Class<?> valueClass) {
+        try {
+            return ClassFields.of(valueClass).stream()
+                    .filter(ClassFields::isSerialized)
+                    .allMatch(field -> field.getType().isPrimitive() || visited.contains(field.getType()));
+        } catch (LinkageError e) {
+            return false; // It needs an absent library.
         }
     }
 

@@ -85,7 +85,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode>
-          <!-- The public API; PublicApiTest in the runtime module checks this list. -->
+          <!-- The public API; PublicApiRules in the runtime module checks this list. -->
           <sourceFileIncludes>
             <include>org/uitto/damage/DamagedEvents.java</include>
             <include>org/uitto/damage/package-info.java</include>

@@ -259,7 +259,7 @@
         <configuration>
           <sourcepath>core/src/main/java;raft/src/main/java;replication/src/main/java;node/src/main/java;entities/src/main/java;testkit/src/main/java</sourcepath>
           <legacyMode>true</legacyMode> <!-- Single files can be left out, and packages be grouped, only so. -->
-          <!-- The public API, without engine types; PublicApiTest checks this list. -->
+          <!-- The public API, without engine types; PublicApiRules checks this list. -->
           <sourceFileIncludes>
             <include>org/uitto/*.java</include>
             <include>org/uitto/access/Connections.java</include>

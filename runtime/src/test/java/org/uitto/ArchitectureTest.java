@@ -69,6 +69,9 @@ class ArchitectureTest {
     @ArchTest
     static final ArchTests USER_CODE_GUARDS = ArchTests.in(UserCodeGuardRules.class);
 
+    @ArchTest
+    static final ArchTests PUBLIC_API = ArchTests.in(PublicApiRules.class);
+
     /** From the bottom up. No layer depends on a later one. */
     private static final List<List<String>> LAYERS = List.of(
             List.of(

@@ -14,7 +14,7 @@ import org.uitto.journal.segment.DataFile;
 import org.uitto.journal.segment.Directory;
 import org.uitto.journal.segment.FileDirectory;
 
-@AnalyzeClasses(packages = "org.uitto", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "org.uitto.snapshot", importOptions = DoNotIncludeTests.class)
 final class SnapshotArchitectureTest {
     /** Shared with the journal, in whose package they were released. */
     private static final DescribedPredicate<JavaClass> FILE_ACCESS =

@@ -8,10 +8,8 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.ArchTest;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +25,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.apache.pekko.annotation.InternalApi;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.uitto.damage.DamagedSnapshot;
 import org.uitto.internal.testing.NestedModules;
 import org.w3c.dom.Document;
@@ -38,7 +34,7 @@ import org.w3c.dom.NodeList;
  * Checks the public API: the types in the Javadoc and all types that are reachable from their public signatures.
  * {@code ReleasedApiTest} in the samples compares it with the releases.
  */
-class PublicApiTest {
+class PublicApiRules {
 
     private static final List<String> ENGINE_PREFIXES = List.of(
             "org.uitto.core.",
@@ -51,34 +47,34 @@ class PublicApiTest {
             "org.uitto.settings.SettingsReview",
             "org.uitto.log.store.");
 
-    private static final JavaClasses ALL_CLASSES =
-            new ClassFileImporter().withImportOption(new DoNotIncludeTests()).importPackages("org.uitto");
-
-    private static final Set<String> DOCUMENTED_TYPES = new TreeSet<>();
-    private static final Set<JavaClass> API_TYPES = new TreeSet<>(Comparator.comparing(JavaClass::getName));
-
-    @BeforeAll
-    static void findApiTypes() throws Exception {
-        DOCUMENTED_TYPES.addAll(documentedTypes("persistence", "persistence"));
-        for (String nested : NestedModules.FOLDERS) {
-            DOCUMENTED_TYPES.addAll(documentedTypes("runtime", nested));
-        }
+    private static Set<JavaClass> apiTypes(JavaClasses all) throws Exception {
+        Set<String> documented = documentedTypes(all);
+        Set<JavaClass> api = new TreeSet<>(Comparator.comparing(JavaClass::getName));
         Deque<JavaClass> next = new ArrayDeque<>();
-        ALL_CLASSES.stream()
+        all.stream()
                 .filter(type -> isVisible(type.getModifiers())
                         && !isInternal(type)
-                        && DOCUMENTED_TYPES.contains(type.getName().replaceFirst("\\$.*", "")))
+                        && documented.contains(type.getName().replaceFirst("\\$.*", "")))
                 .forEach(next::add);
         while (!next.isEmpty()) {
             JavaClass type = next.remove();
-            if (type.getPackageName().startsWith("org.uitto") && API_TYPES.add(type)) {
+            if (type.getPackageName().startsWith("org.uitto") && api.add(type)) {
                 next.addAll(referencedTypes(type));
             }
         }
+        return api;
+    }
+
+    private static Set<String> documentedTypes(JavaClasses all) throws Exception {
+        Set<String> documented = new TreeSet<>(documentedTypes(all, "persistence", "persistence"));
+        for (String nested : NestedModules.FOLDERS) {
+            documented.addAll(documentedTypes(all, "runtime", nested));
+        }
+        return documented;
     }
 
     /** Returns the public types of {@code folder} that the {@code pom.xml} of {@code module} includes in its Javadoc. */
-    private static Set<String> documentedTypes(String module, String folder) throws Exception {
+    private static Set<String> documentedTypes(JavaClasses all, String module, String folder) throws Exception {
         Document pom = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
                 .parse(Path.of("..", module, "pom.xml").toFile());
@@ -90,8 +86,7 @@ class PublicApiTest {
                     .filter(file -> includes.stream().anyMatch(pattern -> pattern.matches(file)))
                     .filter(file -> excludes.stream().noneMatch(pattern -> pattern.matches(file)))
                     .map(file -> file.toString().replace(".java", "").replace(File.separatorChar, '.'))
-                    .filter(name -> ALL_CLASSES.contain(name)
-                            && isVisible(ALL_CLASSES.get(name).getModifiers()))
+                    .filter(name -> all.contain(name) && isVisible(all.get(name).getModifiers()))
                     .collect(Collectors.toCollection(TreeSet::new));
         }
     }
@@ -105,7 +100,7 @@ class PublicApiTest {
 
     private static boolean isInternal(JavaClass type) {
         return type.isAnnotatedWith(InternalApi.class)
-                || type.getEnclosingClass().filter(PublicApiTest::isInternal).isPresent();
+                || type.getEnclosingClass().filter(PublicApiRules::isInternal).isPresent();
     }
 
     private static boolean isVisible(Set<JavaModifier> modifiers) {
@@ -139,11 +134,11 @@ class PublicApiTest {
                         && !member.isAnnotatedWith(InternalApi.class));
     }
 
-    @Test
-    void thePublicApiExposesNoEngineType() {
+    @ArchTest
+    static void thePublicApiExposesNoEngineType(JavaClasses all) throws Exception {
         assertEquals(
                 List.of(),
-                API_TYPES.stream()
+                apiTypes(all).stream()
                         .map(JavaClass::getName)
                         .filter(name -> name.contains(".internal.")
                                 || ENGINE_PREFIXES.stream().anyMatch(name::startsWith))
@@ -151,16 +146,17 @@ class PublicApiTest {
     }
 
     /** Exceptions, deprecated types and the plugins that settings name are exempt. */
-    @Test
-    void everyOtherPublicTypeIsMarkedAsInternal() throws IOException {
+    @ArchTest
+    static void everyOtherPublicTypeIsMarkedAsInternal(JavaClasses all) throws Exception {
+        Set<JavaClass> api = apiTypes(all);
         String settings = Files.readString(Path.of("src/main/resources/reference.conf"))
                 + Files.readString(Path.of("../persistence/src/main/resources/reference.conf"));
 
-        List<String> unmarked = ALL_CLASSES.stream()
+        List<String> unmarked = all.stream()
                 .filter(type -> type.isTopLevelClass()
                         && type.getModifiers().contains(JavaModifier.PUBLIC)
                         && !type.getName().contains(".internal.")
-                        && !API_TYPES.contains(type)
+                        && !api.contains(type)
                         && !type.isAssignableTo(Exception.class)
                         && !type.isEquivalentTo(DamagedSnapshot.class)
                         && !type.isAnnotatedWith(Deprecated.class)
@@ -173,15 +169,16 @@ class PublicApiTest {
         assertEquals(List.of(), unmarked, "move these to an internal package, or add them to the Javadoc in pom.xml");
     }
 
-    @Test
-    void theJavadocCoversExactlyThePublicApi() {
-        Set<String> missing = API_TYPES.stream()
+    @ArchTest
+    static void theJavadocCoversExactlyThePublicApi(JavaClasses all) throws Exception {
+        Set<String> documented = documentedTypes(all);
+        Set<String> missing = apiTypes(all).stream()
                 .filter(JavaClass::isTopLevelClass)
                 .map(JavaClass::getName)
                 .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> surplus = new TreeSet<>(DOCUMENTED_TYPES);
+        Set<String> surplus = new TreeSet<>(documented);
         surplus.removeAll(missing);
-        missing.removeAll(DOCUMENTED_TYPES);
+        missing.removeAll(documented);
 
         assertEquals(
                 List.of(Set.of(), Set.of()),

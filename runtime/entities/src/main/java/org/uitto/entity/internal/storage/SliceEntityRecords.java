@@ -161,6 +161,9 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
 
     @Override
     public List<Map.Entry<String, EntityRecord>> sortedEntries() {
+        if (size == 0) {
+            return List.of(); // Most slices of a small group, and each snapshot and checksum visits them all.
+        }
         List<Map.Entry<String, EntityRecord>> all = new ArrayList<>(size);
         all.addAll(unpacked.sortedEntries());
         collect(root, all);

@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>org.uitto.lab</module.name>
+    <!-- A simulation uses one thread, and no other module is left to build beside this one. -->
+    <tests.at-once>2</tests.at-once>
     <tests.logging>-Dlogback.configurationFile=../../runtime/src/test/resources/logback-test.xml</tests.logging>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
@@ -82,11 +84,10 @@
 
   <profiles>
     <profile>
-      <!-- These seed searches run for minutes, which is long enough for the optimizing compiler, and most use one thread. -->
+      <!-- These seed searches run for minutes, which is long enough for the optimizing compiler. -->
       <id>long</id>
       <properties>
         <tests.jit-level>4</tests.jit-level>
-        <tests.at-once>2</tests.at-once>
       </properties>
     </profile>
   </profiles>

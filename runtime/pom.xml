@@ -231,6 +231,8 @@
               <compileSourceRoots>${project.basedir}/src/main/module</compileSourceRoots>
               <!-- Below META-INF/versions, it does not become the descriptor of a jar that merges this one. -->
               <multiReleaseOutput>true</multiReleaseOutput>
+              <!-- Its own output would count as a changed dependency: each build would renew this jar, and recompile all its users. -->
+              <useIncrementalCompilation>false</useIncrementalCompilation>
             </configuration>
           </execution>
         </executions>

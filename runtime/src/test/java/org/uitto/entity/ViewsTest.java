@@ -726,7 +726,7 @@ class ViewsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aGroupThatIsUpgradedAfterItsParentHasTheWritesSinceTheSplit(boolean isOnDisk) {
+    void aSplitPassesOnAnUpgradeOfItsParentAndTheViewHasTheWritesBeforeThat(boolean isOnDisk) {
         MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.FIFTH);
         cluster.settings().initialVersion(ProtocolVersion.FOURTH);
         start(isOnDisk, LAST);
@@ -745,10 +745,12 @@ class ViewsTest {
         cluster.world().runFor(Duration.ofMillis(100));
         cluster.nodes().forEach(node -> cluster.world().disks().of(node).release());
         cluster.join(upgraded);
-        EntityGroup added = cluster.join(split);
+        while (cluster.join(cluster.client().layout(TIMEOUT)).ranges().size() == 1) {
+            cluster.world().runFor(Duration.ofMillis(1));
+        }
         cluster.write(IDS, "new");
         assertUnavailable(LAST, "uitto upgrade");
-        cluster.join(operationsOn(CLIENT).changeMembers(added.name(), upgrade, TIMEOUT));
+        cluster.join(split);
 
         assertEquals(IDS, idsIn(query(LAST).prefix("new")));
         assertEquals(List.of(), idsIn(query(LAST).prefix("old")));

@@ -178,6 +178,21 @@ public final class SplitChecks {
                 : groups.changeMembers(child.group().value(), change).thenApply(outcome -> false);
     }
 
+    /** Returns whether the new group has at least its parent's protocol version, and requests that if not. */
+    public CompletionStage<Boolean> inheritVersion(String parent, String group) {
+        return groups.leader(parent)
+                .thenCombine(groups.leader(group), (from, to) -> {
+                    if (from.isEmpty() || to.isEmpty()) {
+                        return completedFuture(false);
+                    }
+                    return to.get().configuration().version()
+                                    < from.get().configuration().version()
+                            ? inherit(from.get(), to.get())
+                            : completedFuture(to.get().commitIndex() >= to.get().configurationIndex());
+                })
+                .thenCompose(hasVersion -> hasVersion);
+    }
+
     private static MembershipChange missingLearners(Configuration parent, Configuration child) {
         MembershipChange change = MembershipChange.NONE;
         for (NodeId node : parent.members().keySet()) {

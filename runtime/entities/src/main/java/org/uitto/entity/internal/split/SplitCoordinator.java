@@ -31,7 +31,7 @@ public final class SplitCoordinator {
 
     private static final Logger LOG = LoggerFactory.getLogger(SplitCoordinator.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration MIN_DELAY = Duration.ofMillis(200);
     private static final Duration MAX_DELAY = Duration.ofSeconds(2);
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
@@ -113,7 +113,7 @@ public final class SplitCoordinator {
             // The cut is repeated, because a recovery of the parent may have lost it.
             case CUT -> cut(parent, split).thenCompose(isCut -> checkSnapshots(parent, group));
             case RELEASING ->
-                then(release(parent, split).thenCompose(isReleased -> awaitSnapshots(parent, elapsed)), Phase.DONE);
+                then(release(parent, split).thenCompose(isReleased -> isFinished(parent, group, elapsed)), Phase.DONE);
             case DONE, CANCELLED -> completedFuture(Optional.empty());
         };
     }
@@ -145,11 +145,17 @@ public final class SplitCoordinator {
                 });
     }
 
-    /** The release makes the parent's replicas take snapshots, without which a restart loads the moved entities twice. */
-    private CompletionStage<Boolean> awaitSnapshots(String parent, Duration elapsed) {
-        return elapsed.compareTo(SNAPSHOT_TIMEOUT) > 0
-                ? completedFuture(true)
-                : node.checks().isTakingSnapshot(parent).thenApply(isTaking -> !isTaking);
+    /**
+     * Waits for the snapshots that the release makes the parent's replicas take, without which a restart loads the moved entities twice. Then
+     * passes on an upgrade that the parent has had during the split. The wait is limited, because a learner that is down prevents an upgrade.
+     */
+    private CompletionStage<Boolean> isFinished(String parent, String group, Duration elapsed) {
+        SplitChecks checks = node.checks();
+        if (elapsed.compareTo(RELEASE_TIMEOUT) > 0) {
+            return checks.inheritVersion(parent, group).handle((hasVersion, failure) -> true);
+        }
+        return checks.isTakingSnapshot(parent)
+                .thenCompose(isTaking -> isTaking ? completedFuture(false) : checks.inheritVersion(parent, group));
     }
 
     private CompletionStage<Boolean> cut(String parent, Split split) {

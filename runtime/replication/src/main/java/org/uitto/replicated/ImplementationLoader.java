@@ -35,7 +35,7 @@ public abstract class ImplementationLoader {
                         .newInstance();
             } catch (ReflectiveOperationException e) {
                 throw new LinkageError(
-                        "Cannot load Uitto's engine. Keep all classes of uitto-runtime on the class path.", e);
+                        "Cannot load Uitto's engine. Keep all classes of uitto-replication on the class path.", e);
             }
         }
         return instance;

@@ -23,7 +23,7 @@ public abstract class Simulations {
                     .newInstance();
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(
-                    "Cannot load the simulation. Keep all classes of uitto-runtime on the class path.", e);
+                    "Cannot load the simulation. Keep all classes of uitto-testkit on the class path.", e);
         }
     }
 
@@ -37,7 +37,7 @@ public abstract class Simulations {
 
     private static IllegalStateException withoutLab() {
         return new IllegalStateException(
-                "This simulation tests Uitto itself, and is not part of uitto-runtime. Add uitto-lab or uitto-samples.jar to the class path.");
+                "This simulation tests Uitto itself, and is not part of uitto-testkit. Add uitto-lab or uitto-samples.jar to the class path.");
     }
 
     /** Runs a seed of {@link RaftSimulation}. */

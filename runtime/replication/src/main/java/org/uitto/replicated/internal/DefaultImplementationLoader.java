@@ -66,7 +66,7 @@ public final class DefaultImplementationLoader extends ImplementationLoader {
             return super.spawned(behavior, context); // A production build may leave out the test kit.
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(
-                    "Cannot load Uitto's test kit. Keep all classes of uitto-runtime on the class path.", e);
+                    "Cannot load Uitto's test kit. Keep all classes of uitto-testkit on the class path.", e);
         }
     }
 

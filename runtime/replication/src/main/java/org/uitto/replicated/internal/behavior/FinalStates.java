@@ -18,7 +18,7 @@ final class FinalStates {
                     .asType(MethodType.methodType(boolean.class, Object.class, Object.class));
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(
-                    "Cannot load Uitto's entities. Keep all classes of uitto-runtime on the class path.", e);
+                    "Cannot load Uitto's entities. Depend on uitto-runtime, which includes uitto-entities.", e);
         }
     }
 

@@ -269,7 +269,10 @@ final class HistoryChecker {
 
     private boolean mayDropStash(Request request) {
         String id = request.entityId;
-        boolean mayHaveLostStop = request.mayBeUndone && program.has(Feature.STOP);
+        // The stream lacks the events of a stop that a restore has undone.
+        boolean mayHaveLostStop = request.mayBeUndone
+                && requests.stream()
+                        .anyMatch(other -> other.mayBeUndone && other.action.stops() && other.entityId.equals(id));
         return program.has(Feature.STASH)
                 && (stopped.contains(id) || mayHaveLostStop || deleted.contains(id) || erasedNanos.containsKey(id));
     }

@@ -21,8 +21,6 @@ record Program(
         List<String> settings,
         List<Operation> operations) {
 
-    private static final String FEW_ATTEMPTS = "uitto.messages.max-attempts = 2";
-
     /** The superclass of the entity. */
     enum Style {
         REPLICATED,
@@ -142,13 +140,9 @@ record Program(
                 "uitto.messages.max-outbox-messages = " + random.between(1, 4),
                 "uitto.messages.max-inbox-bytes = " + random.between(500, 4_000)));
         if (!features.contains(Feature.FAILING_RECEIVER)) { // Otherwise its messages would be parked.
-            settings.add(FEW_ATTEMPTS);
+            settings.add("uitto.messages.max-attempts = 2");
         }
         settings.removeIf(setting -> random.chance(0.65));
-        if (features.contains(Feature.STASH)
-                && (features.contains(Feature.STOP) || features.contains(Feature.DELETE))) {
-            settings.remove(FEW_ATTEMPTS); // Each drop from a stash counts as an attempt.
-        }
         return settings;
     }
 

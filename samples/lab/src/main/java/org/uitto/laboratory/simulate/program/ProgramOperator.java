@@ -32,6 +32,7 @@ import org.uitto.entity.RebuildReport;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Program.Operation;
+import org.uitto.laboratory.simulate.program.Program.StateKind;
 import org.uitto.laboratory.simulate.program.Program.Style;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Change;
@@ -41,6 +42,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.SnapshotOutcome.Result;
 import org.uitto.testkit.SeededRandom;
@@ -69,6 +71,7 @@ final class ProgramOperator {
     private final Map<Long, Long> undoneNanos = new HashMap<>();
 
     private boolean isOnDisk;
+    private boolean isUpdating;
 
     ProgramOperator(Program program, EntityTypesCluster cluster, ProgramClient client, Consumer<String> timeline) {
         this.timeline = timeline;
@@ -101,6 +104,28 @@ final class ProgramOperator {
         inProgress.clear();
     }
 
+    /** Retries the messages that are parked because a stop or a deletion has dropped them from a stash too often. Returns whether there were any. */
+    boolean retryDroppedMessages() {
+        boolean mayDrop = program.has(Feature.STASH) && (program.has(Feature.STOP) || program.has(Feature.DELETE));
+        if (!mayDrop || !program.has(Feature.MESSAGES)) {
+            return false;
+        }
+        var messages = cluster.client().operations().messages();
+        boolean isFound = false;
+        for (String group : groups()) {
+            for (MessageStatus.Problem problem : await(
+                            retry("A list of messages", () -> messages.list(group, 100, TIMEOUT)))
+                    .problems()) {
+                if (problem.kind() == MessageStatus.Kind.PARKED
+                        && problem.error().endsWith("while the command was stashed")) {
+                    await(retry("A retry of a message", () -> messages.retry(group, problem.id(), TIMEOUT)));
+                    isFound = true;
+                }
+            }
+        }
+        return isFound;
+    }
+
     private SimulatedEntityType<?> type() {
         return cluster.typeOnRunningNode(Cart.KEY);
     }
@@ -115,13 +140,18 @@ final class ProgramOperator {
         });
     }
 
-    /** The event handler stays the same. A replica that has installed a snapshot may lack events for a while. */
+    /** The event handler stays the same. A replica that has installed a snapshot may lack events for a while, and an old leader cannot represent new ones. */
     private void check(RebuildReport report) {
-        boolean hasChangedEvents = program.style() == Style.DURABLE_STATE && program.has(Operation.UPDATE);
+        // Only the immutable state changes its class, and only Kryo reports skipped fields.
+        boolean mayHaveNewerEvents = isUpdating
+                && program.style() == Style.DURABLE_STATE
+                && program.state() != StateKind.MUTABLE
+                && !program.has(Feature.ADAPTERS)
+                && !program.has(Feature.JACKSON);
         boolean isRefusalAllowed = report.refusals().values().stream()
                 .allMatch(reason -> !program.isFailureFree()
                         && (reason.contains("incomplete")
-                                || (hasChangedEvents && reason.contains("cannot represent"))));
+                                || (mayHaveNewerEvents && reason.contains("cannot represent"))));
         if (report.changedCount() > 0 || !isRefusalAllowed) {
             world.fail(new AssertionError("A rebuild with the same handler changed or refused an entity: " + report));
         }
@@ -247,6 +277,7 @@ final class ProgramOperator {
         SimulatedSystem system = world.boot(release.config(program));
         List<NodeId> machines = new ArrayList<>(cluster.nodes());
         machines.add(random.below(machines.size() + 1), EntityTypesCluster.CLIENT);
+        isUpdating = true;
         for (NodeId machine : machines) {
             if (machine.equals(EntityTypesCluster.CLIENT)) {
                 awaitAll();
@@ -257,6 +288,7 @@ final class ProgramOperator {
                 restart(machine);
             }
         }
+        isUpdating = false;
     }
 
     private void endFaults() {

@@ -35,6 +35,7 @@ import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.EntityTypesCluster;
 import org.uitto.testkit.internal.cluster.RunPlan;
 
@@ -152,7 +153,7 @@ public final class ProgramSimulation {
         HistoryChecker history = new HistoryChecker(program, client.requests, client.deleted, operator.erasedNanos);
         history.check(events, finalStates);
         if (program.has(Operation.UPGRADE)) {
-            operator.perform(Operation.UPGRADE); // A split or a restore may have left a group with the old version.
+            operator.perform(Operation.UPGRADE); // A restore, or a split before a slow upgrade, leaves the old version.
             operator.awaitAll();
         }
         views.checkFinalStates(finalStates, operator);
@@ -199,7 +200,7 @@ public final class ProgramSimulation {
         Map<String, Long> sums = new TreeMap<>();
         while (true) {
             Optional<String> pending = client.isIdle()
-                    ? cluster.pendingWork()
+                    ? pendingWork()
                     : Optional.of("a command has no outcome: " + client.describePending());
             Map<String, View> states = new TreeMap<>();
             List<Request> reads = Stream.concat(client.entityIds.stream(), Stream.of(ProgramClient.IDLE_ENTITY))
@@ -223,6 +224,20 @@ public final class ProgramSimulation {
             }
             HistoryChecker.require(world.nowNanos() < endNanos, "The run does not settle", pending.get());
             world.runFor(Duration.ofSeconds(1));
+        }
+    }
+
+    /** The cluster reports only its first busy group, which may wait for a parked message in another. */
+    private Optional<String> pendingWork() {
+        try {
+            Optional<String> pending = cluster.pendingWork();
+            pending.ifPresent(work -> operator.retryDroppedMessages());
+            return pending;
+        } catch (DetectedBug bug) {
+            if (bug.kind() == DetectedBug.Kind.OTHER && operator.retryDroppedMessages()) {
+                return Optional.of("a message was parked");
+            }
+            throw bug;
         }
     }
 

@@ -26,7 +26,7 @@ class HistoryCheckerTest {
     private static final Program PROGRAM = new Program(
             Program.Style.EVENT_SOURCED,
             Program.StateKind.IMMUTABLE,
-            Set.of(Feature.STASH, Feature.FAULTS),
+            Set.of(Feature.STASH, Feature.STOP, Feature.FAULTS),
             1,
             List.of(),
             List.of());
@@ -119,6 +119,26 @@ class HistoryCheckerTest {
         send(Kind.ADD).failures.add(new TimeoutException());
 
         assertViolation("An accepted command has no effect");
+    }
+
+    @Test
+    void acceptsARejectionBeforeARestoreOnlyIfItsEntityMayHaveStopped() {
+        Request rejected = send(Kind.ADD);
+        rejected.failures.add(new ReplicationException.Rejected("The entity has stopped"));
+        rejected.mayBeUndone = true;
+
+        sendUndoneStop("bert");
+        assertViolation("A command failed");
+
+        sendUndoneStop(ID);
+        assertDoesNotThrow(this::check);
+    }
+
+    private void sendUndoneStop(String entityId) {
+        Request stop =
+                new Request(entityId, new Action(Kind.ADD, requests.size() + 1L, 0, true, "", List.of(), ""), 0, 1);
+        stop.mayBeUndone = true;
+        requests.add(stop);
     }
 
     @Test

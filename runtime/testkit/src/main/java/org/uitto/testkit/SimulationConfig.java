@@ -17,6 +17,12 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public final class SimulationConfig {
+    private static final ClassLoader PARENT = SimulationConfig.class.getClassLoader();
+    private static final Config SIMULATION = ConfigFactory.parseResources(PARENT, "uitto-simulation.conf");
+
+    /** The library caches this for only one class loader, which each booting system replaces. */
+    private static final Config REFERENCE = ConfigFactory.defaultReferenceUnresolved(PARENT);
+
     private static final SimulationConfig DEFAULTS = of(ConfigFactory.empty());
 
     private final Config config;
@@ -34,12 +40,9 @@ public final class SimulationConfig {
 
     /** Returns the configuration with {@code overrides}, which need not be resolved. */
     public static SimulationConfig of(Config overrides) {
-        ClassLoader parent = SimulationConfig.class.getClassLoader();
-        Config config = overrides
-                .withFallback(ConfigFactory.parseResources(parent, "uitto-simulation.conf"))
-                .withFallback(ConfigFactory.defaultReferenceUnresolved(parent))
-                .resolve(ConfigResolveOptions.defaults());
-        return new SimulationConfig(config, new LeanLoader(parent));
+        Config config =
+                overrides.withFallback(SIMULATION).withFallback(REFERENCE).resolve(ConfigResolveOptions.defaults());
+        return new SimulationConfig(config, new LeanLoader(PARENT));
     }
 
     Config config() {

@@ -23,7 +23,9 @@ enum RecoveryPolicy {
         if (recovery.toSequenceNr() > 0 && !recovery.fromSnapshot().equals(SnapshotSelectionCriteria.latest())) {
             return ALWAYS;
         }
-        Config config = own.snapshotPluginConfig().orElse(settings).withFallback(settings);
+        Config config = own.snapshotPluginConfig()
+                .map(overrides -> overrides.withFallback(settings))
+                .orElse(settings);
         String plugin = own.snapshotPluginId().isEmpty()
                 ? config.getString("pekko.persistence.snapshot-store.plugin")
                 : own.snapshotPluginId();

@@ -137,7 +137,7 @@ public final class Operations {
      * @param wait the time after which no further move is started, and the call fails
      * @param progress receives a line of text for each move and each reason to wait
      * @return completes when the nodes can be stopped. Fails with an {@link IllegalStateException} if a group would lose voters or its quorum, if
-     *     the cluster does not use protocol version 5, or if the caller is no operator
+     *     a running node may store groups that it does not run, if the cluster does not use protocol version 5, or if the caller is no operator
      */
     public CompletionStage<Done> retireNodes(
             Set<NodeId> leaving, Duration timeout, Duration wait, Consumer<String> progress) {

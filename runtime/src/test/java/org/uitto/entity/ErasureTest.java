@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -291,6 +292,31 @@ class ErasureTest {
         joined(operations().retire(GROUP, PATIENCE));
         assertEquals("retired", joined(retire.get()));
         assertEquals(List.of(), filesWithSecret());
+    }
+
+    @Test
+    @Tag("thorough")
+    void aNodeWhoseJournalCannotListItsGroupsIsRetiredOnlyWhenStopped() throws Exception {
+        cluster = clusterOf("a", "b").withJoining("b");
+        start("a");
+        write("ann", SECRET);
+        settings += "\nuitto.log.journal = pekko.persistence.journal.inmem";
+        start("b");
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Supplier<CompletionStage<?>> retire =
+                () -> operations().retireNodes(Set.of(new NodeId("b")), Duration.ofSeconds(3), PATIENCE, lines::add);
+        await().until(
+                        () -> joined(operations().nodes().status(PATIENCE))
+                                .map(status -> status.nodes().size()),
+                        Optional.of(2)::equals);
+
+        String refusal = assertThrows(ExecutionException.class, () -> joined(retire.get()))
+                .toString();
+        assertTrue(refusal.contains("nothing has changed: The journal plugin of node b cannot list"), refusal);
+
+        cluster.stop("b");
+        joined(retire.get());
+        assertTrue(lines.stream().anyMatch(line -> line.startsWith("Node b may still have data")), lines::toString);
     }
 
     private <T> void ask(String group, Function<ActorRef<T>, Object> command) throws Exception {

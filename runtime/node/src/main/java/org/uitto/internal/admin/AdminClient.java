@@ -225,14 +225,13 @@ public final class AdminClient {
     }
 
     /** Lists groups of which the node at {@code contact} has data; see {@link ListStoredGroups}. */
-    public CompletionStage<List<GroupId>> storedGroups(
+    public CompletionStage<Groups> storedGroups(
             String contact, List<GroupId> named, boolean includesUnstarted, Duration timeout) {
         return query(
-                        pathOf(ListStoredGroups.ACTOR, contact),
-                        Groups.class,
-                        replyTo -> new ListStoredGroups(named, includesUnstarted, replyTo),
-                        timeout)
-                .thenApply(Groups::groups);
+                pathOf(ListStoredGroups.ACTOR, contact),
+                Groups.class,
+                replyTo -> new ListStoredGroups(named, includesUnstarted, replyTo),
+                timeout);
     }
 
     /** Lists the groups that the node at {@code contact} runs, sorted by name. It may have data of others. */

@@ -123,8 +123,9 @@ public record ErasureQuery(
                         + group + ", or stop it and delete its data";
         return adminClient
                 .storedGroups(address, List.of(group), false, timeout)
-                .thenApply(stored ->
-                        stored.stream().findAny().map(found -> new Outstanding(group.value(), address, reason)));
+                .thenApply(stored -> stored.groups().stream()
+                        .findAny()
+                        .map(found -> new Outstanding(group.value(), address, reason)));
     }
 
     /** Returns whether a replica has never had data, or has deleted it. */

@@ -10,7 +10,7 @@ import org.uitto.node.GroupDirectory.Groups;
  * Asks a node of which groups its journal has data, whether or not it has started them. Belongs to protocol version 5.
  *
  * @param named the groups to check
- * @param includesUnstarted whether to check also all groups that the node does not run, if its journal can list them
+ * @param includesUnstarted whether to check also all groups that the node does not run. If its journal cannot list them, the reply has {@link Groups#more}
  */
 public record ListStoredGroups(List<GroupId> named, boolean includesUnstarted, ActorRef<Groups> replyTo)
         implements NoSerializationVerificationNeeded {

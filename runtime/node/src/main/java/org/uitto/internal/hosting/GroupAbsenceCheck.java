@@ -73,7 +73,8 @@ final class GroupAbsenceCheck {
         }
         return directory.version().orElse(0) < ProtocolVersion.FIFTH
                 ? CompletableFuture.completedFuture(true)
-                : admin.storedGroups(contact, List.of(group), false, TIMEOUT).thenApply(List::isEmpty);
+                : admin.storedGroups(contact, List.of(group), false, TIMEOUT)
+                        .thenApply(stored -> stored.groups().isEmpty());
     }
 
     /** A node of a release before 0.4 reports the version in use only in the status of a replica. */

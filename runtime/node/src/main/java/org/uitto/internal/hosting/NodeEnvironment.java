@@ -2,6 +2,7 @@ package org.uitto.internal.hosting;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -15,8 +16,10 @@ import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.registry.NodeRegistry;
+import org.uitto.internal.settings.StoredGroups;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
 import org.uitto.node.ClusterClock;
 import org.uitto.node.internal.Remoting;
 import org.uitto.reach.Lookout;
@@ -56,6 +59,11 @@ public interface NodeEnvironment {
     /** Returns the stores of entities. */
     default Stores stores() {
         return Stores.get(system());
+    }
+
+    /** See {@link StoredGroups#list}. */
+    default CompletionStage<Optional<Set<GroupId>>> storedGroups(NodeId self) {
+        return StoredGroups.list(system(), self);
     }
 
     Remoting remoting();

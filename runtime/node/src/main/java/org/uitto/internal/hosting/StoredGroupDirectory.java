@@ -13,7 +13,6 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.internal.admin.ListStoredGroups;
 import org.uitto.internal.hosting.JournalProbe.Contents;
-import org.uitto.internal.settings.StoredGroups;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.store.LogStore;
@@ -29,28 +28,27 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
         return Behaviors.receiveMessage(request -> {
             var unused = completedFuture(request)
                     .thenComposeAsync(
-                            this::candidates, environment.system().dispatchers().lookup(DispatcherSelector.blocking()))
-                    .thenCompose(this::withData)
+                            this::find, environment.system().dispatchers().lookup(DispatcherSelector.blocking()))
                     .thenAccept(request.replyTo()::tell);
             return Behaviors.same();
         });
     }
 
-    private CompletionStage<Set<GroupId>> candidates(ListStoredGroups request) {
+    private CompletionStage<Groups> find(ListStoredGroups request) {
         prepareData.run();
         Set<GroupId> groups = new TreeSet<>(request.named());
         if (!request.includesUnstarted()) {
-            return completedFuture(groups);
+            return withData(groups, false);
         }
-        return StoredGroups.list(environment.system(), self).thenApply(listed -> {
+        return environment.storedGroups(self).thenCompose(listed -> {
             listed.orElse(Set.of()).stream()
                     .filter(group -> !hosted.running().containsKey(group))
                     .forEach(groups::add);
-            return groups;
+            return withData(groups, listed.isEmpty());
         });
     }
 
-    private CompletionStage<Groups> withData(Set<GroupId> groups) {
+    private CompletionStage<Groups> withData(Set<GroupId> groups, boolean mayHaveMore) {
         List<GroupId> found = new ArrayList<>();
         CompletionStage<Void> all = completedFuture(null);
         for (GroupId group : groups) {
@@ -60,7 +58,7 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
                 }
             });
         }
-        return all.thenApply(done -> new Groups(found, false));
+        return all.thenApply(done -> new Groups(found, mayHaveMore));
     }
 
     private CompletionStage<Boolean> hasData(GroupId group, int generation) {

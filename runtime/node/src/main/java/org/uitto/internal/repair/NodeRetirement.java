@@ -38,6 +38,7 @@ import org.uitto.internal.repair.RepairPolicy.Step;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
@@ -199,11 +200,18 @@ public final class NodeRetirement {
         elsewhere.removeAll(own);
         List<GroupId> named =
                 elsewhere.stream().limit(ListStoredGroups.MAX_GROUPS).toList();
-        List<GroupId> names = platform.join(admin.storedGroups(node.record().address(), named, true, timeout)).stream()
+        Groups stored = platform.join(admin.storedGroups(node.record().address(), named, true, timeout));
+        List<GroupId> names = stored.groups().stream()
                 .filter(group -> elsewhere.contains(group) || !own.contains(SliceOwners.firstGroupOf(group)))
                 .map(SliceOwners::firstGroupOf)
                 .distinct()
                 .toList();
+        if (names.isEmpty() && stored.more()) {
+            return Optional.of(
+                    "The journal plugin of node " + node.id() + " cannot list its groups, so it may have data that no"
+                            + " node runs. Check that the nodes run every entity type and actor that you still need. Then stop the node,"
+                            + " and run \"nodes retire\" again. To keep all replicas running, move its groups with \"members replace\" first.");
+        }
         return names.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

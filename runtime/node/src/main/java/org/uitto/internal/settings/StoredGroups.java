@@ -3,6 +3,7 @@ package org.uitto.internal.settings;
 import com.typesafe.config.Config;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -76,7 +77,8 @@ public final class StoredGroups {
         return ids;
     }
 
-    private static Set<GroupId> groupsOf(NodeId node, List<String> persistenceIds) {
+    /** Returns the groups whose log on {@code node} has one of these ids. */
+    public static Set<GroupId> groupsOf(NodeId node, Collection<String> persistenceIds) {
         Pattern log = Pattern.compile("uitto/([^/]+)/(?:generation-\\d+/)?" + Pattern.quote(node.value()));
         return persistenceIds.stream()
                 .map(log::matcher)

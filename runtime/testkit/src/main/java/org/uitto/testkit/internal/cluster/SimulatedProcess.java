@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ActorCell;
@@ -29,6 +31,7 @@ import org.uitto.internal.hosting.ActorWatcher;
 import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.internal.registry.NodeRegistry;
+import org.uitto.internal.settings.StoredGroups;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -144,6 +147,12 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     @Override
     public ActorSystem<?> system() {
         return system;
+    }
+
+    @Override
+    public CompletionStage<Optional<Set<GroupId>>> storedGroups(NodeId self) {
+        Set<String> ids = cluster.world().disks().of(self).persistenceIds();
+        return CompletableFuture.completedFuture(Optional.of(StoredGroups.groupsOf(self, ids)));
     }
 
     @Override

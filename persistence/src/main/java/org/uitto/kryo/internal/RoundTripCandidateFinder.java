@@ -78,6 +78,18 @@ public final class RoundTripCandidateFinder {
             this.declared = declared;
             this.nesting = nesting;
         }
+
+        boolean isChecked() {
+            return latest != null && latest.remainingChecks == 0;
+        }
+
+        /** Returns whether the flat class of this site is checked, and so are those of its fields, which may have been null so far. */
+        boolean isCheckedWithFields() {
+            Entry entry = latest;
+            return entry != null
+                    && isChecked()
+                    && Arrays.stream(entry.fields).allMatch(field -> field.site.isChecked());
+        }
     }
 
     /** A class at a site. */
@@ -91,13 +103,15 @@ public final class RoundTripCandidateFinder {
         /** Whether its objects hold nothing that could be new once the class is checked. */
         final boolean isFlat;
 
-        /** Whether the first item of a container represents all of them. */
+        /** Whether all items of a container have the same classes, unless they or their fields are null. */
         final boolean hasFlatItems;
 
         /** Whether the class, or that of the flat items which a scan skips, is watched. */
         boolean isWatched;
 
         int remainingChecks = CHECKS_PER_CLASS;
+
+        private boolean areItemsChecked;
 
         /** The object that the next check covers. */
         @Nullable
@@ -109,6 +123,14 @@ public final class RoundTripCandidateFinder {
             this.parts = parts;
             this.isFlat = isFlat;
             this.hasFlatItems = hasFlatItems;
+        }
+
+        /** Returns whether the class is checked, and no item of it can be new. */
+        boolean isComplete() {
+            if (hasFlatItems && remainingChecks == 0 && !areItemsChecked) {
+                areItemsChecked = parts[1].isCheckedWithFields() && parts[2].isCheckedWithFields();
+            }
+            return areItemsChecked || (remainingChecks == 0 && parts.length == 0);
         }
     }
 
@@ -164,7 +186,7 @@ public final class RoundTripCandidateFinder {
         }
         Entry entry = entryOf(site, value);
         hasWatchedClass |= entry.isWatched;
-        if (entry.remainingChecks == 0 && (entry.isFlat || (entry.hasFlatItems && hasNaturalOrder(value)))) {
+        if (entry.isComplete() && (entry.isFlat || hasNaturalOrder(value))) {
             return;
         } else if (depth > maxDepth) {
             isTooDeep = true;
@@ -222,7 +244,7 @@ public final class RoundTripCandidateFinder {
             visit(entry.parts[1], key, key == null ? value : key, depth);
             Object mapped = contents.isMap() ? ((Map.Entry<?, ?>) item).getValue() : null;
             visit(entry.parts[2], mapped, mapped == null ? value : mapped, depth);
-            if (entry.remainingChecks == 0 && entry.hasFlatItems) {
+            if (entry.areItemsChecked) {
                 break;
             }
         }
@@ -276,9 +298,8 @@ public final class RoundTripCandidateFinder {
                         && generic.getActualTypeArguments().length == argumentCount
                 ? generic.getActualTypeArguments()
                 : new Type[] {Object.class, Object.class};
-        Site[] parts = {
-            partOf(site, Object.class), partOf(site, arguments[0]), partOf(site, arguments[argumentCount - 1])
-        };
+        Site keys = partOf(site, arguments[0]);
+        Site[] parts = {partOf(site, Object.class), keys, contents.isMap() ? partOf(site, arguments[1]) : keys};
         boolean isSorted = contents.comparator() != null
                 || value instanceof SortedMap
                 || value instanceof SortedSet

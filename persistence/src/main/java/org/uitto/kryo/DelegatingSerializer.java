@@ -5,13 +5,16 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
+import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.serialization.Serializer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.CanonicalForm;
-import org.uitto.kryo.internal.JacksonProperties;
 import org.uitto.kryo.internal.io.CollectionSizeCodec;
+import org.uitto.kryo.internal.jackson.JacksonMapper;
+import org.uitto.kryo.internal.jackson.JacksonProperties;
 
 /**
  * Embeds a value that another Pekko serializer writes; see {@link SerializerBindings}. Layout: the id of that serializer (varint), the
@@ -21,6 +24,9 @@ import org.uitto.kryo.internal.io.CollectionSizeCodec;
 final class DelegatingSerializer extends ImmutableSerializer<Object> {
     /** The class id of all such values. */
     static final int ID = 99;
+
+    /** Shorter values hardly gain from compression, so their headers are not read. */
+    private static final int MIN_COMPRESSED_BYTES = 256;
 
     @Override
     public void write(Kryo kryo, Output output, Object value) {
@@ -85,6 +91,19 @@ final class DelegatingSerializer extends ImmutableSerializer<Object> {
         int serializerId = input.readVarInt(true);
         input.readString();
         return bindings.propertiesOf(serializerId, input.readBytes(input.readVarInt(true)));
+    }
+
+    /** Returns the length of a serialized value with its class id, or that before its compression by a Jackson serializer. */
+    static int uncompressedLength(byte[] value) {
+        if (value.length < MIN_COMPRESSED_BYTES || value[0] != ID + 1) {
+            return value.length;
+        }
+        Input input = new Input(new ByteArrayInputStream(value, 1, value.length - 1), MIN_COMPRESSED_BYTES);
+        input.readVarInt(true);
+        input.readString();
+        int length = input.readVarInt(true);
+        ByteBuffer content = ByteBuffer.wrap(value).slice(value.length - length, length);
+        return Math.max(value.length, JacksonMapper.lengthBeforeCompression(content));
     }
 
     /** Skips a value without its serializer, and returns its manifest. {@code input} is positioned after its class id. */

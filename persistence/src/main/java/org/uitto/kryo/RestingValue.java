@@ -63,6 +63,11 @@ public final class RestingValue {
         return bytes.length;
     }
 
+    /** Returns the serialized size without the compression of a Jackson serializer. */
+    public int uncompressedLengthBytes() {
+        return DelegatingSerializer.uncompressedLength(bytes);
+    }
+
     /** Returns the schemas of the value's classes. */
     public ClassShapes shapes() {
         return shapes;

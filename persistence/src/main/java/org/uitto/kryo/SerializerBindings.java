@@ -3,16 +3,12 @@ package org.uitto.kryo;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
 import java.io.NotSerializableException;
-import java.lang.invoke.MethodHandle;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -22,16 +18,15 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.ClassPathIndex;
-import org.uitto.kryo.internal.JacksonMapper;
-import org.uitto.kryo.internal.JacksonProperties;
-import org.uitto.kryo.internal.LosslessRecords;
 import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.kryo.internal.jackson.JacksonCache;
+import org.uitto.kryo.internal.jackson.JacksonMigrations;
+import org.uitto.kryo.internal.jackson.JacksonMigrations.Format;
+import org.uitto.kryo.internal.jackson.JacksonProperties;
+import org.uitto.kryo.internal.jackson.LosslessRecords;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -45,17 +40,6 @@ import scala.Some;
  */
 @InternalApi
 public final class SerializerBindings {
-    private static final String JACKSON_SETTINGS = "pekko.serialization.jackson";
-    private static final Pattern MANIFEST_VERSION = Pattern.compile("#(\\d{1,9})$");
-
-    /** For each manifest, the migrations of this many values are analyzed. */
-    private static final int MAX_SAMPLES = 20;
-
-    private static final int MAX_NAMES_PER_SAMPLE = 10;
-
-    private final Map<String, Integer> sampleCounts = new ConcurrentHashMap<>();
-    private final Set<String> classesWithMigratedValues = ConcurrentHashMap.newKeySet();
-    private final Set<String> checkedNewerManifests = ConcurrentHashMap.newKeySet();
     private final ExtendedActorSystem system;
     private final RegistrationTable table;
     private final ClassVersions versions;
@@ -63,14 +47,11 @@ public final class SerializerBindings {
     private final Set<String> unchecked;
     private final Map<Class<?>, Optional<Serializer>> delegates = new ConcurrentHashMap<>();
     private final LosslessRecords lossless;
+    private final JacksonCache jackson = new JacksonCache();
+    private final JacksonMigrations migrations;
 
-    /** The cached manifest of a class. Pekko's Jackson serializers would determine it again for each value. */
-    private record JacksonManifest(Serializer serializer, String text) {}
-
-    private record JacksonReader(int serializerId, MethodHandle read) {}
-
-    private final Map<Class<?>, JacksonManifest> jacksonManifests = new ConcurrentHashMap<>();
-    private final Map<String, JacksonReader> jacksonReaders = new ConcurrentHashMap<>();
+    /** The settings in {@link #describeSetup}, rendered on first use. */
+    private volatile @Nullable String settings;
 
     /** Looked up on first use, because Pekko creates this object while it initializes the extension. */
     private volatile @Nullable Serialization serialization;
@@ -80,6 +61,7 @@ public final class SerializerBindings {
         this.system = system;
         this.table = table;
         this.lossless = new LosslessRecords(system);
+        this.migrations = new JacksonMigrations(system, versions);
         this.prefersBindings = system.settings().config().getBoolean("uitto.kryo.prefer-bindings");
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
     }
@@ -148,52 +130,14 @@ public final class SerializerBindings {
 
     /** Returns the manifest with which {@code serializer} writes {@code value}. */
     public String manifestOf(Serializer serializer, Object value) {
-        JacksonManifest known = jacksonManifests.get(value.getClass());
-        if (known != null && known.serializer.equals(serializer)) {
-            return known.text;
-        }
-        String manifest = Serializers.manifestFor(serializer, value);
-        if (JacksonMapper.isUsedBy(serializer)) {
-            jacksonManifests.put(value.getClass(), new JacksonManifest(serializer, manifest));
-        }
-        return manifest;
+        return jackson.manifestOf(serializer, value);
     }
 
     /** Reads the result of {@link #toBinary}. Throws whatever the serializer throws, including checked exceptions. */
     public Object fromBinary(int serializerId, String manifest, byte[] bytes) {
-        JacksonReader reader = jacksonReaders.get(manifest);
-        Object value = reader == null || reader.serializerId != serializerId
-                ? readThroughPekko(serializerId, manifest, bytes)
-                : Serialization$.MODULE$.withTransportInformation(system, () -> read(reader, bytes));
-        return Objects.requireNonNull(value, "The serializer's fromBinary returned null");
-    }
-
-    private static @Nullable Object read(JacksonReader reader, byte[] bytes) {
-        try {
-            return (Object) reader.read.invokeExact(bytes);
-        } catch (Throwable e) {
-            throw KryoSerializer.<RuntimeException>unchecked(ApplicationExceptionPolicy.contain(e));
-        }
-    }
-
-    /** Once Pekko has allowed a manifest, and it names the present version of its class, later values need only Jackson's reader. */
-    private @Nullable Object readThroughPekko(int serializerId, String manifest, byte[] bytes) {
-        Object value =
-                serialization().deserialize(bytes, serializerId, manifest).get();
-        // Pekko does not pass the singletons of Scala to Jackson.
-        if (value != null
-                && manifest.startsWith(value.getClass().getName())
-                && !value.getClass().getName().endsWith("$")) {
-            Serializer serializer = boundTo(value.getClass());
-            if (serializer != null
-                    && serializer.identifier() == serializerId
-                    && JacksonMapper.isUsedBy(serializer)
-                    && manifest.equals(manifestOf(serializer, value))) {
-                JacksonMapper mapper = JacksonMapper.of(serializer).orElseThrow();
-                jacksonReaders.put(manifest, new JacksonReader(serializerId, mapper.readerFor(value.getClass())));
-            }
-        }
-        return value;
+        return Objects.requireNonNull(
+                jackson.read(serialization(), serializerId, manifest, bytes),
+                "The serializer's fromBinary returned null");
     }
 
     /**
@@ -209,83 +153,28 @@ public final class SerializerBindings {
             return;
         }
         Serializer serializer = delegateFor(value);
-        String own = serializer == null ? manifest : manifestOf(serializer, value);
-        if (!own.equals(manifest) && versionIn(own) > versionIn(manifest)) {
-            versions.addMigratedManifest(manifest);
-            if (serializer != null && sampleCounts.getOrDefault(manifest, 0) < MAX_SAMPLES) {
-                List<String> changed = changedProperties(value, serializer, serializerId, bytes);
-                changed.stream()
-                        .limit(MAX_NAMES_PER_SAMPLE)
-                        .forEach(name -> versions.addMigratedProperty(manifest, name));
-                sampleCounts.merge(manifest, changed.isEmpty() ? 0 : 1, Integer::sum);
-                if (changed.isEmpty() && hasChangedValues(value, serializer, serializerId, bytes)) {
-                    classesWithMigratedValues.add(value.getClass().getName());
-                }
-            }
-        } else if (serializer != null && serializer.identifier() == serializerId && versions.wasMigrated(manifest)) {
-            // Without the migration, new values get the old manifest again. Only their properties tell them apart.
-            Optional<String> unmigrated = changedProperties(value, serializer, serializerId, bytes).stream()
-                    .filter(name -> versions.wasMigrated(manifest, name))
-                    .findFirst();
-            if (unmigrated.isPresent()) {
-                throw new UnreadableBytesException(
-                        "An earlier release has migrated \"" + manifest
-                                + "\", but this one would not migrate its property "
-                                + unmigrated.get()
-                                + ". Restore its JacksonMigration in pekko.serialization.jackson.migrations; see docs/guide/schema-evolution.md",
-                        null);
-            }
+        if (serializer == null) {
+            return;
         }
-        if (!own.equals(manifest) && versionIn(manifest) > versionIn(own) && checkedNewerManifests.add(manifest)) {
-            warnIfMigrationIsMissing(
-                    value.getClass().getName(),
-                    manifest,
-                    propertiesOf(serializerId, bytes).isPresent());
-        }
-        if (listener != null
-                && (!own.equals(manifest) || (serializer != null && serializer.identifier() != serializerId))) {
-            listener.onOtherVersion(value.getClass().getName(), versionIn(manifest) > versionIn(own));
+        Optional<String> unmigrated = migrations.compare(
+                value,
+                bytes,
+                new Format(serialization().serializerByIdentity().apply(serializerId), manifest),
+                new Format(serializer, manifestOf(serializer, value)),
+                written -> toBinary(serializer, written),
+                listener);
+        if (unmigrated.isPresent()) {
+            throw new UnreadableBytesException(
+                    "An earlier release has migrated \"" + manifest + "\", but this one would not migrate its property "
+                            + unmigrated.get()
+                            + ". Restore its JacksonMigration in pekko.serialization.jackson.migrations; see docs/guide/schema-evolution.md",
+                    null);
         }
     }
 
-    private void warnIfMigrationIsMissing(String className, String manifest, boolean isJackson) {
-        if (isJackson && !hasJacksonMigration(className)) {
-            LoggerFactory.getLogger(SerializerBindings.class)
-                    .warn(
-                            "This node has no JacksonMigration for \"{}\", so it writes version 1, which nodes with the migration"
-                                    + " transform again. Keep a migration with its currentVersion; see docs/guide/schema-evolution.md.",
-                            manifest);
-        }
-    }
-
-    /** Returns whether the settings of a Jackson serializer name this class, as they do if it has a migration. */
-    public boolean hasJacksonMigration(String className) {
-        Config config = system.settings().config();
-        return config.hasPath(JACKSON_SETTINGS)
-                && config.getValue(JACKSON_SETTINGS)
-                        .render(ConfigRenderOptions.concise())
-                        .contains('"' + className + "\":");
-    }
-
-    /** Returns whether a migration of this class has changed values but no properties. Its old data then looks like data without the migration. */
-    public boolean hasMigratedValues(String className) {
-        return classesWithMigratedValues.contains(className);
-    }
-
-    private boolean hasChangedValues(Object value, Serializer serializer, int serializerId, byte[] bytes) {
-        return !hasMigratedValues(value.getClass().getName())
-                && propertiesOf(serializerId, bytes)
-                        .flatMap(stored -> JacksonProperties.of(serializer, toBinary(serializer, value))
-                                .filter(migrated -> !migrated.equals(stored)))
-                        .isPresent();
-    }
-
-    /** Returns the properties that {@code value} has gained or lost since it was written as {@code bytes}; none unless Jackson writes it. */
-    private List<String> changedProperties(Object value, Serializer serializer, int serializerId, byte[] bytes) {
-        return propertiesOf(serializerId, bytes)
-                .flatMap(stored -> JacksonProperties.of(serializer, toBinary(serializer, value))
-                        .map(stored::namesNotSharedWith))
-                .orElse(List.of());
+    /** Returns what is known of the migrations of Jackson's serializers. */
+    public JacksonMigrations migrations() {
+        return migrations;
     }
 
     /** Returns the properties in the bytes of a serializer; empty unless it is Jackson's. */
@@ -299,21 +188,18 @@ public final class SerializerBindings {
      * @param includesCode whether it also changes with any class of the application
      */
     public Optional<String> describeSetup(boolean includesCode) {
-        Config config = system.settings().config();
-        String settings = Stream.of(
-                        "pekko.actor.serializers", "pekko.actor.serialization-bindings", "pekko.serialization")
-                .filter(config::hasPath)
-                .map(path -> config.getValue(path).render(ConfigRenderOptions.concise()))
-                .collect(Collectors.joining("", "", String.valueOf(prefersBindings)));
+        String text = settings;
+        if (text == null) {
+            Config config = system.settings().config();
+            text = Stream.of("pekko.actor.serializers", "pekko.actor.serialization-bindings", "pekko.serialization")
+                    .filter(config::hasPath)
+                    .map(path -> config.getValue(path).render(ConfigRenderOptions.concise()))
+                    .collect(Collectors.joining("", "", String.valueOf(prefersBindings)));
+            settings = text;
+        }
         OptionalLong code =
                 includesCode ? ClassPathIndex.checksumOf(system.dynamicAccess().classLoader()) : OptionalLong.of(0);
-        return code.isPresent() ? Optional.of(settings + code.getAsLong()) : Optional.empty();
-    }
-
-    /** Pekko's Jackson serializers append the version of a migration to the class name. */
-    private static int versionIn(String manifest) {
-        Matcher version = MANIFEST_VERSION.matcher(manifest);
-        return version.find() ? Integer.parseInt(version.group(1)) : 1;
+        return code.isPresent() ? Optional.of(text + code.getAsLong()) : Optional.empty();
     }
 
     /** Returns a checksum of a value that {@link #fromBinary} has just returned. Unlike its bytes, it is the same for equal values. */

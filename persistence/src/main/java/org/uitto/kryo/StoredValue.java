@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.kryo.internal.JacksonProperties;
 import org.uitto.kryo.internal.io.GuardedInput;
+import org.uitto.kryo.internal.jackson.JacksonProperties;
 import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.kryo.internal.schema.VersionListener;
 

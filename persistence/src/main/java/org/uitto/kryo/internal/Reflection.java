@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the public API of libraries that Uitto is not compiled against. Thread-safe. */
-final class Reflection {
+public final class Reflection {
     private static final ClassValue<Map<List<Object>, Method>> METHODS = new ClassValue<>() {
         @Override
         protected Map<List<Object>, Method> computeValue(Class<?> type) {
@@ -20,7 +20,8 @@ final class Reflection {
 
     private Reflection() {}
 
-    static Class<?> load(ClassLoader loader, String name) {
+    /** Loads a class of a library. */
+    public static Class<?> load(ClassLoader loader, String name) {
         try {
             return Class.forName(name, true, loader);
         } catch (ClassNotFoundException e) {
@@ -30,11 +31,12 @@ final class Reflection {
     }
 
     /** Calls a method without parameters that the named public type declares. */
-    static Object get(Object target, String owner, String name) {
+    public static Object get(Object target, String owner, String name) {
         return call(method(load(target.getClass().getClassLoader(), owner), name), target);
     }
 
-    static Method method(Class<?> owner, String name, Class<?>... parameters) {
+    /** Returns a public method. */
+    public static Method method(Class<?> owner, String name, Class<?>... parameters) {
         return METHODS.get(owner).computeIfAbsent(List.of(name, Arrays.asList(parameters)), key -> {
             try {
                 return owner.getMethod(name, parameters);
@@ -44,7 +46,8 @@ final class Reflection {
         });
     }
 
-    static Object call(Method method, @Nullable Object target, @Nullable Object... arguments) {
+    /** Calls a method, and wraps what it throws in an {@code IllegalStateException}. */
+    public static Object call(Method method, @Nullable Object target, @Nullable Object... arguments) {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.esotericsoftware.kryo.io.Output;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +79,10 @@ class RecordRewriterTest {
     @Removed("money")
     record Noted(long price, int note) {}
 
-    public record Json(String money) {}
+    @JsonDeserialize(as = Json.class)
+    public interface State {}
+
+    public record Json(String money) implements State {}
 
     record Tipped(long cents, String money) {
         Tipped {
@@ -116,6 +120,24 @@ class RecordRewriterTest {
         @Override
         public JsonNode transform(int fromVersion, JsonNode json) {
             return ((ObjectNode) json).put("currency", "EUR");
+        }
+    }
+
+    /** Version 3 of the class {@code Former} is {@link Json}. */
+    public static final class RenamingClass extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 3;
+        }
+
+        @Override
+        public String transformClassName(int fromVersion, String className) {
+            return Json.class.getName();
+        }
+
+        @Override
+        public JsonNode transform(int fromVersion, JsonNode json) {
+            return json;
         }
     }
 
@@ -293,6 +315,38 @@ class RecordRewriterTest {
     }
 
     @Test
+    void resumesAPassWithTheMigrationOfASerializerThatWritesNoClassNames() throws Exception {
+        String settings = """
+                pekko.actor.serialization-bindings."%1$s" = jackson-cbor
+                pekko.serialization.jackson.jackson-cbor { type-in-manifest = %3$s, migrations."%1$s" = "%2$s" }
+                """;
+        String state = State.class.getName();
+        String migrating = settings.formatted(state, AddingCurrency.class.getName(), "off");
+        Release first = new Release(settings.formatted(state, Forward.class.getName(), "off"));
+        Release second = new Release(migrating).opening(first.writing(id -> new Json("" + id)));
+        second.rewriter.step();
+
+        Release withClassNames = new Release(settings.formatted(state, AddingCurrency.class.getName(), "on"));
+        assertThrows(IllegalStateException.class, () -> withClassNames.opening(second));
+        new Release(migrating).opening(second).assertStates(id -> new Json(id + " ct"));
+    }
+
+    @Test
+    void rewritesARenamedClassWhoseFormerNameHadAHigherVersion() throws Exception {
+        Release release = json(
+                        Json.class,
+                        "pekko.serialization.jackson.migrations.Former = \"" + RenamingClass.class.getName() + "\"")
+                .storing("Former#2", "{\"money\":\"5\"}");
+
+        release.rewriter.restart();
+        release.finish();
+
+        assertEquals(Set.of(), release.rewriter.classNames());
+        Release withoutMigration = json(Json.class, "").opening(release);
+        assertEquals(new Json("5"), withoutMigration.record(0).state(withoutMigration.kryo));
+    }
+
+    @Test
     void failsTheEntitiesWhoseMigrationWasRemovedWithoutItsField() throws Exception {
         Release second = kryo(Second.class).opening(kryo(First.class).writing(First::new));
         second.rewriter.step();
@@ -394,10 +448,14 @@ class RecordRewriterTest {
 
         /** Stores a state as another version of its class has written it with {@code jackson-json}. */
         Release storing(Class<?> state, String json) throws KryoSerializationException {
+            return storing(state.getName(), json);
+        }
+
+        Release storing(String manifest, String json) throws KryoSerializationException {
             Output value = new Output(64, -1);
             value.writeVarInt(100, true); // The class id of a delegated value, plus 1.
             value.writeVarInt(31, true);
-            value.writeString(state.getName());
+            value.writeString(manifest);
             value.writeVarInt(json.length(), true);
             value.writeBytes(json.getBytes(StandardCharsets.UTF_8));
             RestingValue bytes = RestingValue.copyOf(value.getBuffer(), 0, value.position(), ClassShapes.NONE);

@@ -12,14 +12,20 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZonedDateTime;
@@ -39,12 +45,14 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.serialization.jackson.JacksonJsonSerializer;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
+import org.apache.pekko.serialization.jackson.JacksonSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.SerializerBindings;
-import org.uitto.kryo.internal.JacksonMapper;
-import org.uitto.kryo.internal.LosslessRecords;
+import org.uitto.kryo.internal.jackson.JacksonMapper;
+import org.uitto.kryo.internal.jackson.LosslessRecords;
 
 /** The round trips and look-ups that are skipped for Jackson give the results of Pekko's serializers. */
 @SuppressWarnings("NullAway") // Every component is also tried with null.
@@ -106,6 +114,64 @@ class JacksonRoundTripTest {
         }
     }
 
+    record Masked(String text) implements Json {
+        @Override
+        public String text() {
+            return "***";
+        }
+    }
+
+    record Defaulted(String text) implements Json {
+        @Override
+        public String text() {
+            return text == null ? "" : text;
+        }
+    }
+
+    record Negated(boolean on) implements Json {
+        Negated {
+            on = !on;
+        }
+    }
+
+    record Swapped(int first, int second) implements Json {
+        Swapped(int first, int second) {
+            this.first = second;
+            this.second = first;
+        }
+    }
+
+    record Validated(long count, String text) implements Json {
+        Validated {
+            if (count < 0 || text.isEmpty()) {
+                throw new IllegalArgumentException("Invalid: " + count);
+            }
+        }
+    }
+
+    record Names(
+            String url,
+            String uRL,
+            String URl,
+            String _url,
+            String $url,
+            String get,
+            String is,
+            String set,
+            String a1B,
+            boolean value)
+            implements Json {}
+
+    record Count(long value) implements Json {
+        static Count valueOf(long value) {
+            return new Count(-value);
+        }
+    }
+
+    record Dollar$() implements Json {}
+
+    record Wrapper(Text value) implements Json {}
+
     enum Merged {
         A,
         @JsonProperty("A")
@@ -139,7 +205,7 @@ class JacksonRoundTripTest {
     private static ActorSystem<Void> start(String settings) {
         String config = """
                 pekko.actor.serialization-bindings."%s" = jackson-json
-                pekko.actor.serialization-identifiers { a = 901, b = 902, c = 903, d = 904 }
+                pekko.actor.serialization-identifiers { a = 901, b = 902, c = 903, d = 904, e = 905, f = 906 }
                 pekko.serialization.jackson.migrations."%s" = "%s"
                 """.formatted(Json.class.getName(), Migrated.class.getName(), Migration.class.getName());
         return ActorSystem.create(
@@ -164,7 +230,11 @@ class JacksonRoundTripTest {
                 new Text(""),
                 new Text("\0\"\\ \uffff"),
                 new Text("x".repeat(100_000)),
-                new All(false, 0, null, Double.NaN, null, null, null, null, null, null, null),
+                new All(false, 0, null, Double.MIN_VALUE, null, null, null, null, null, null, null),
+                new Validated(1, "a"),
+                new Names("a", "b", "c", "d", "e", "f", "g", "h", "i", true),
+                new Count(1),
+                new Wrapper(new Text("a")),
                 new All(
                         false,
                         0,
@@ -182,7 +252,7 @@ class JacksonRoundTripTest {
                     random.nextBoolean(),
                     random.nextInt(),
                     random.nextLong(),
-                    Double.longBitsToDouble(random.nextLong()),
+                    Math.scalb(random.nextDouble(-1, 1), random.nextInt(-1_070, 1_020)),
                     new UUID(random.nextLong(), random.nextLong()),
                     Color.values()[random.nextInt(2)],
                     new BigDecimal(new BigInteger(random.nextInt(330), random), random.nextInt(-100, 101))
@@ -214,6 +284,12 @@ class JacksonRoundTripTest {
                 new Inherits("a"),
                 new Getter("a"),
                 new Doubled(1),
+                new Masked("a"),
+                new Defaulted(null),
+                new Negated(true),
+                new Dollar$(),
+                new Swapped(1, 2),
+                new All(false, 0, null, Double.NaN, null, null, null, null, null, null, null),
                 new Holder<>(1L),
                 new OfMerged(Merged.B),
                 new Zoned(null),
@@ -258,11 +334,67 @@ class JacksonRoundTripTest {
     }
 
     @Test
+    void aSettingInTheReferenceConfOfAnApplicationKeepsTheRoundTrip(@TempDir Path folder) throws Exception {
+        Files.writeString(folder.resolve("reference.conf"), "pekko.serialization.jackson.read.max-string-length = 3");
+        try (URLClassLoader jar = new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
+            ActorSystem<Void> system = ActorSystem.create(
+                    Behaviors.empty(),
+                    "jackson",
+                    ConfigFactory.parseResources(jar, "reference.conf")
+                            .withFallback(SYSTEM.settings().config()));
+            try {
+                RoundTripCheck events = new RoundTripCheck("event", system, true, () -> 0);
+
+                assertThrows(RoundTripCheck.RoundTripException.class, () -> events.asStored(new Text("long")));
+            } finally {
+                system.terminate();
+            }
+        }
+    }
+
+    @Test
+    void laterReadsFollowAChangeOfTheMapper() {
+        ObjectMapper mapper =
+                (ObjectMapper) JacksonMapper.of(serializer(JSON)).orElseThrow().mapper();
+        byte[] trailing = "{\"text\":\"a\"} 1".getBytes(StandardCharsets.UTF_8);
+        assertEquals(new Text("a"), BINDINGS.fromBinary(JSON, Text.class.getName(), trailing));
+
+        mapper.enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        try {
+            assertTrue(PEKKO.deserialize(trailing, JSON, Text.class.getName()).isFailure());
+            assertThrows(JacksonException.class, () -> BINDINGS.fromBinary(JSON, Text.class.getName(), trailing));
+        } finally {
+            mapper.disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        }
+    }
+
+    @Test
     void aChangedMapperKeepsTheRoundTrip() {
         assertTrue(isLosslessAfter("a", mapper -> {}));
         assertFalse(isLosslessAfter("b", mapper -> mapper.setDefaultPropertyInclusion(JsonInclude.Include.NON_EMPTY)));
         assertFalse(isLosslessAfter("c", mapper -> mapper.registerModule(new SimpleModule("own"))));
         assertFalse(isLosslessAfter("d", mapper -> mapper.addMixIn(Text.class, Hiding.class)));
+        assertFalse(isLosslessAfter(
+                "f",
+                mapper -> mapper.enable(SerializationFeature.WRITE_ENUMS_USING_TO_STRING)
+                        .enable(DeserializationFeature.READ_ENUMS_USING_TO_STRING)));
+    }
+
+    @Test
+    void aSubclassOfPekkosSerializerIsAlwaysCalled() {
+        ExtendedActorSystem classic = (ExtendedActorSystem) SYSTEM.classicSystem();
+        Serializer own =
+                new JacksonSerializer(classic, "e", (ObjectMapper)
+                        JacksonMapper.of(serializer(JSON)).orElseThrow().mapper()) {
+                    @Override
+                    public String manifest(Object value) {
+                        return value.toString();
+                    }
+                };
+        for (Text text : List.of(new Text("a"), new Text("b"))) {
+            assertEquals(text.toString(), BINDINGS.manifestOf(own, text));
+            assertFalse(BINDINGS.isLossless(own, text, false));
+        }
     }
 
     private static boolean isLosslessAfter(String binding, Consumer<ObjectMapper> change) {

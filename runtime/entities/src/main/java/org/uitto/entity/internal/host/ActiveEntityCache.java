@@ -39,7 +39,7 @@ final class ActiveEntityCache<Command> {
     /** The estimated heap for an entity's behavior, its handlers and its entry. */
     private static final int BYTES_PER_ENTITY = 1_200;
 
-    /** The estimated heap for each byte of a serialized state. */
+    /** The estimated heap for each byte of a serialized state, before any compression. */
     private static final int HEAP_FACTOR = 6;
 
     /** The estimated serialized size of one of the values that {@link ValueSize} counts. */
@@ -325,7 +325,7 @@ final class ActiveEntityCache<Command> {
 
     private void measure(EntityInstance<Command> instance, EntityRecord record) {
         try {
-            instance.stateBytes = record.lengthBytes(codec);
+            instance.stateBytes = record.serialized(codec).uncompressedLengthBytes();
         } catch (KryoSerializationException e) {
             instance.stateBytes += instance.unmeasuredBytes + 1; // Its passivation reports the error.
         }
@@ -357,7 +357,6 @@ final class ActiveEntityCache<Command> {
 
     /** Continues with the state that the events alone lead to. */
     private Object replay(EntityInstance<Command> instance, EntityRecord record, Object changed) {
-
         if (!hasLoggedLostChange
                 && !record.hasStateOf(new EntityRecord(instance.runner().toSnapshot(changed)), codec)) {
             hasLoggedLostChange = true;
@@ -391,7 +390,7 @@ final class ActiveEntityCache<Command> {
         if (record != null && (record.isSerialized() || (isUnmeasured && record.deferred() == null))) {
             measure(instance, record);
         }
-        long bytes = BYTES_PER_ENTITY + HEAP_FACTOR * (instance.stateBytes + instance.unmeasuredBytes);
+        long bytes = BYTES_PER_ENTITY + id.length() + HEAP_FACTOR * (instance.stateBytes + instance.unmeasuredBytes);
         ActiveEntity<Command> last = entries.put(id, next, bytes);
         if (last != null && last.instance != instance) {
             passivate(last);

@@ -42,7 +42,7 @@ final class EntityGrowth {
 
     private static long lengthBytes(@Nullable EntityRecord record, KryoCodec codec) {
         try {
-            return record == null ? -1 : record.lengthBytes(codec);
+            return record == null ? -1 : record.serialized(codec).lengthBytes();
         } catch (KryoSerializationException e) {
             throw new IllegalStateException("Cannot serialize the state of an entity: " + e.getMessage(), e);
         }

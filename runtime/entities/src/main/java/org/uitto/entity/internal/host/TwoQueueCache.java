@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * returns soon after its eviction enters the main queue, which evicts keys that were not used during one pass. So a scan, or random
  * access to far more keys than fit, neither displaces the busy keys nor fills the heap.
  *
- * <p>Caffeine is not used, because its admission is random, and a simulation must be repeatable. Not thread-safe.
+ * <p>Caffeine is not used, because it may evict a large value in the call that adds it, and evicts without a bound when its limit falls. Not thread-safe.
  */
 final class TwoQueueCache<V> {
     /** The length of the queue of new keys. */

@@ -159,13 +159,9 @@ public class EntityRecord {
         return valueOf(form(), codec);
     }
 
-    final RestingValue serialized(KryoCodec codec) throws KryoSerializationException {
+    /** Returns the serialized state, serializing it if necessary. */
+    public final RestingValue serialized(KryoCodec codec) throws KryoSerializationException {
         return bytesOf(form(), codec);
-    }
-
-    /** Returns the length of the serialized state, serializing it if necessary. */
-    public final int lengthBytes(KryoCodec codec) throws KryoSerializationException {
-        return bytesOf(form(), codec).lengthBytes();
     }
 
     /** Replaces the state by its serialized form. */

@@ -96,7 +96,7 @@ final class RecordRewriter {
     }
 
     private void requireMigration(String className) {
-        if (!kryo.bindings().hasJacksonMigration(className)) {
+        if (!kryo.bindings().migrations().hasMigration(className)) {
             throw new IllegalStateException("The disk store still has states of " + className
                     + " whose values its JacksonMigration must change. Restore the migration in pekko.serialization.jackson.migrations;"
                     + " see docs/guide/schema-evolution.md");
@@ -150,7 +150,9 @@ final class RecordRewriter {
             rewritten.clear();
             migrating.clear();
         } else {
-            rewritten.stream().filter(kryo.bindings()::hasMigratedValues).forEach(migrating::add);
+            rewritten.stream()
+                    .filter(kryo.bindings().migrations()::hasMigratedValues)
+                    .forEach(migrating::add);
             names.addAll(rewritten);
             names.addAll(classNames);
         }

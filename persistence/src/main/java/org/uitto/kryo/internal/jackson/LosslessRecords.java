@@ -1,4 +1,4 @@
-package org.uitto.kryo.internal;
+package org.uitto.kryo.internal.jackson;
 
 import com.typesafe.config.Config;
 import java.io.Serializable;
@@ -13,7 +13,6 @@ import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +23,10 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassPathIndex;
+import org.uitto.kryo.internal.RecordAnalysis;
+import org.uitto.kryo.internal.Reflection;
 
 /**
  * Recognizes the immutable values that Pekko's Jackson serializers read back unchanged, so that no round trip is needed. These are
@@ -32,8 +35,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LosslessRecords {
     private static final String SETUP = "org.apache.pekko.serialization.jackson.JacksonObjectMapperProviderSetup";
+
+    /** The settings that change no value, and the defaults of the others. An application may have a {@code reference.conf} too. */
     private static final Pattern HARMLESS_SETTING =
-            Pattern.compile("(.*\\.)?(migrations\\..*|compression\\..*|allowed-class-prefix)");
+            Pattern.compile("(.*\\.)?((migrations|compression|buffer-recycler)\\..*"
+                    + "|(allowed-class-prefix|whitelist-class-prefix|verbose-debug-logging)=.*"
+                    + "|jackson-modules=\\[(\\S+\\.(Pekko\\w*Jackson|ParameterNames|Jdk8|JavaTime|DefaultScala)Module(, )?)*]"
+                    + "|max-(nesting-depth|number-length)=1000|max-string-length=20000000|max-name-length=50000"
+                    + "|max-(document-length|token-count)=-1|FIELD=ANY|type-in-manifest=on|deserialization-type="
+                    + "|(WRITE_(DATES|DURATIONS)_AS_TIMESTAMPS|FAIL_ON_(EMPTY_BEANS|UNKNOWN_PROPERTIES))=off)");
+
     private static final Pattern HARMLESS_ANNOTATION =
             Pattern.compile("java\\.lang\\..*|org\\.jspecify\\..*|org\\.uitto\\.replicated\\.Immutable");
     private static final Pattern BEAN_METHOD = Pattern.compile("(get|is|set).+");
@@ -48,17 +59,10 @@ public final class LosslessRecords {
 
     private static final Instant LAST_INSTANT = Instant.parse("9999-12-31T00:00:00Z");
 
-    private static final Set<Class<?>> UNLIMITED = Set.of(
-            boolean.class,
-            Boolean.class,
-            int.class,
-            Integer.class,
-            long.class,
-            Long.class,
-            double.class,
-            Double.class,
-            UUID.class);
-    private static final Set<Class<?>> LIMITED = Set.of(String.class, BigDecimal.class, Instant.class, LocalDate.class);
+    private static final Set<Class<?>> UNLIMITED =
+            Set.of(boolean.class, Boolean.class, int.class, Integer.class, long.class, Long.class, UUID.class);
+    private static final Set<Class<?>> LIMITED =
+            Set.of(double.class, Double.class, String.class, BigDecimal.class, Instant.class, LocalDate.class);
 
     /**
      * What the declaration of a class proves.
@@ -71,7 +75,8 @@ public final class LosslessRecords {
     private static final ClassValue<Proof> PROOFS = new ClassValue<>() {
         @Override
         protected Proof computeValue(Class<?> type) {
-            return type.isRecord() && isLossless(type, new HashSet<>())
+            // Pekko takes a name that ends with "$" for that of a Scala singleton.
+            return type.isRecord() && !type.getName().endsWith("$") && isLossless(type, new HashSet<>())
                     ? new Proof(
                             true,
                             ClassFields.of(type).stream()
@@ -89,7 +94,20 @@ public final class LosslessRecords {
             @Nullable BigDecimal decimal,
             @Nullable Instant time,
             @Nullable LocalDate date,
-            Thread.@Nullable State constant) {}
+            @Nullable Constant constant,
+            @Nullable Empty empty) {}
+
+    record Empty() {}
+
+    enum Constant {
+        FIRST,
+        SECOND;
+
+        @Override
+        public String toString() {
+            return FIRST.name();
+        }
+    }
 
     private final ExtendedActorSystem system;
     private final Map<Serializer, Boolean> isDefault = new ConcurrentHashMap<>();
@@ -126,6 +144,8 @@ public final class LosslessRecords {
     private static boolean isPartWithinLimits(Object part, boolean allowsRefs) {
         if (part instanceof String text) {
             return text.length() <= MAX_CHARS && !hasSurrogate(text);
+        } else if (part instanceof Double number) {
+            return Double.isFinite(number); // JSON has no numbers for the others, and drops the bits of a NaN.
         } else if (part instanceof BigDecimal number) {
             return number.getClass() == BigDecimal.class
                     && number.precision() <= MAX_DIGITS
@@ -161,7 +181,7 @@ public final class LosslessRecords {
                 && type.getDeclaredConstructors().length == 1
                 && ClassFields.of(type).size() == type.getRecordComponents().length
                 && ClassFields.of(type).stream().allMatch(field -> isLossless(field.getType(), enclosing))
-                && !RecordAnalysis.computesComponents(type);
+                && RecordAnalysis.keepsComponents(type);
         enclosing.remove(type);
         return isLossless;
     }
@@ -196,26 +216,26 @@ public final class LosslessRecords {
     }
 
     private boolean hasDefaultSettings(Serializer serializer) {
-        Config settings = system.settings().config().getConfig("pekko.serialization.jackson");
+        Config settings = system.settings().config().getConfig(JacksonMapper.SETTINGS);
         JacksonMapper mapper = JacksonMapper.of(serializer).orElseThrow();
         try {
             Class<?> setup = Reflection.load(serializer.getClass().getClassLoader(), SETUP);
             return system.settings().setup().get(setup.asSubclass(Setup.class)).isEmpty()
                     && settings.entrySet().stream()
-                            .allMatch(entry ->
-                                    HARMLESS_SETTING.matcher(entry.getKey()).matches()
-                                            || Objects.equals(
-                                                    entry.getValue().origin().resource(), "reference.conf"))
+                            .map(entry ->
+                                    entry.getKey() + "=" + entry.getValue().unwrapped())
+                            .allMatch(HARMLESS_SETTING.asMatchPredicate())
                     && !mapper.hasExtensions()
                     && Stream.of(
-                                    new Probe(null, null, null, null, null, null),
+                                    new Probe(null, null, null, null, null, null, null),
                                     new Probe(
                                             "",
                                             0L,
                                             new BigDecimal("1.10"),
                                             Instant.ofEpochSecond(1, 1),
                                             LocalDate.of(1, 2, 3),
-                                            Thread.State.NEW))
+                                            Constant.SECOND,
+                                            new Empty()))
                             .allMatch(probe -> probe.equals(mapper.copyOf(probe)));
         } catch (IllegalStateException e) {
             return false; // The mapper has refused a probe.

@@ -1,4 +1,4 @@
-package org.uitto.kryo.internal;
+package org.uitto.kryo.internal.jackson;
 
 import java.lang.reflect.Method;
 import java.util.Comparator;
@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.serialization.Serializer;
+import org.uitto.kryo.internal.Reflection;
 
 /**
  * The properties in bytes that one of Pekko's Jackson serializers has written. They reveal what Jackson skips without a report. Uses

@@ -1,20 +1,49 @@
-package org.uitto.kryo.internal;
+package org.uitto.kryo.internal.jackson;
 
+import com.typesafe.config.Config;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serializer;
+import org.uitto.kryo.internal.Reflection;
 
 /** The {@code ObjectMapper} of one of Pekko's Jackson serializers. Uses reflection, because Jackson is no dependency. Thread-safe. */
 public record JacksonMapper(Serializer serializer, Object mapper) {
-    private static final String SERIALIZER = "org.apache.pekko.serialization.jackson.JacksonSerializer";
+    static final String SETTINGS = "pekko.serialization.jackson";
 
-    /** Returns whether {@code serializer} is one of Pekko's two Jackson serializers, which are final. */
-    public static boolean isUsedBy(Serializer serializer) {
-        return serializer.getClass().getSuperclass().getName().equals(SERIALIZER);
+    private static final String PACKAGE = "org.apache.pekko.serialization.jackson.";
+    private static final String SERIALIZER = PACKAGE + "JacksonSerializer";
+    private static final Set<String> SERIALIZERS =
+            Set.of(PACKAGE + "JacksonJsonSerializer", PACKAGE + "JacksonCborSerializer");
+
+    private static final short GZIP_MAGIC = 0x1F8B;
+    private static final int LZ4_MAGIC = 0x87D96DF6;
+
+    /** Returns whether {@code serializer} is one of Pekko's two. Another subclass of their base class may write anything. */
+    static boolean isUsedBy(Serializer serializer) {
+        return SERIALIZERS.contains(serializer.getClass().getName());
+    }
+
+    /** Returns a manifest without the version of its migration. */
+    static String classNameIn(String manifest) {
+        int end = manifest.lastIndexOf('#');
+        return end < 0 ? manifest : manifest.substring(0, end);
+    }
+
+    /** Returns the length that the bytes of a serializer had before it compressed them; 0 if it has not. */
+    public static int lengthBeforeCompression(ByteBuffer bytes) {
+        if (bytes.limit() < Long.BYTES) {
+            return 0;
+        } else if (bytes.getShort(0) == GZIP_MAGIC) {
+            return Integer.reverseBytes(bytes.getInt(bytes.limit() - Integer.BYTES)); // RFC 1952, section 2.3.
+        }
+        return bytes.getInt(0) == LZ4_MAGIC ? bytes.getInt(Integer.BYTES) : 0;
     }
 
     /** Returns the mapper of {@code serializer}; empty if that is not Jackson's. */
@@ -24,16 +53,24 @@ public record JacksonMapper(Serializer serializer, Object mapper) {
                 : Optional.empty();
     }
 
+    /** Returns the settings of this serializer, including those that all of them share. */
+    Config settings(ExtendedActorSystem system) {
+        Config shared = system.settings().config().getConfig(SETTINGS);
+        String name = (String) Reflection.get(serializer, SERIALIZER, "bindingName");
+        return shared.hasPath(name) ? shared.getConfig(name).withFallback(shared) : shared;
+    }
+
     /** Returns a function from {@code byte[]} to {@code Object} that reads what the serializer writes for the present version of a class. */
-    public MethodHandle readerFor(Class<?> type) {
-        Object reader = Reflection.call(method("readerFor", Class.class), mapper, type);
+    MethodHandle readerFor(Class<?> type) {
+        Method constructType = method("constructType", Type.class);
         try {
             MethodHandles.Lookup lookup = MethodHandles.publicLookup();
+            // An ObjectReader would miss later changes of the mapper.
+            MethodHandle read = lookup.unreflect(method("readValue", byte[].class, constructType.getReturnType()))
+                    .bindTo(mapper);
             return MethodHandles.filterReturnValue(
-                            lookup.unreflect(decompress()).bindTo(serializer),
-                            lookup.unreflect(Reflection.method(reader.getClass(), "readValue", byte[].class))
-                                    .bindTo(reader))
-                    .asType(MethodType.methodType(Object.class, byte[].class));
+                    lookup.unreflect(decompress()).bindTo(serializer),
+                    MethodHandles.insertArguments(read, 1, Reflection.call(constructType, mapper, type)));
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("This version of Pekko's Jackson serializer is not supported", e);
         }

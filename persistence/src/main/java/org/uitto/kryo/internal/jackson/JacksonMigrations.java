@@ -1,0 +1,165 @@
+package org.uitto.kryo.internal.jackson;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.uitto.kryo.internal.Reflection;
+import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.VersionListener;
+import scala.collection.immutable.List$;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.reflect.ClassTag$;
+
+/** Recognizes other versions of a class by their manifests, and records what their migrations change, which reveals one that is removed too early. Thread-safe. */
+public final class JacksonMigrations {
+    private static final String MIGRATION = "org.apache.pekko.serialization.jackson.JacksonMigration";
+    private static final Pattern MANIFEST_VERSION = Pattern.compile("#(\\d{1,9})$");
+
+    /** For each manifest, the migrations of this many values are analyzed. */
+    private static final int MAX_SAMPLES = 20;
+
+    private static final int MAX_NAMES_PER_SAMPLE = 10;
+
+    /** The serializer and the manifest of a value. */
+    public record Format(Serializer serializer, String manifest) {}
+
+    private final ExtendedActorSystem system;
+    private final ClassVersions versions;
+    private final Map<String, Integer> sampleCounts = new ConcurrentHashMap<>();
+    private final Set<String> classesWithMigratedValues = ConcurrentHashMap.newKeySet();
+
+    /** Whether a stored format is newer than the one that this node writes, by these two. */
+    private final Map<List<Format>, Boolean> newer = new ConcurrentHashMap<>();
+
+    /** Creates an instance that records its findings in {@code versions}. */
+    public JacksonMigrations(ExtendedActorSystem system, ClassVersions versions) {
+        this.system = system;
+        this.versions = versions;
+    }
+
+    /**
+     * Compares the format of {@code bytes} with that in which this node writes {@code value}, which it has read from them.
+     *
+     * @param writer serializes a value in the format {@code own}
+     * @param listener is notified if the formats differ
+     * @return a property that an earlier release has migrated in such bytes, if this one lacks that migration
+     */
+    public Optional<String> compare(
+            Object value,
+            byte[] bytes,
+            Format stored,
+            Format own,
+            Function<Object, byte[]> writer,
+            @Nullable VersionListener<?> listener) {
+        String className = value.getClass().getName();
+        String manifest = stored.manifest;
+        boolean isNewer = !own.manifest.equals(manifest)
+                && newer.computeIfAbsent(List.of(stored, own), unused -> checkIfNewer(stored, own, className));
+        boolean isMigrated = !isNewer && versionIn(own.manifest) > versionIn(manifest);
+        boolean hasSameSerializer = own.serializer.identifier() == stored.serializer.identifier();
+        if (isMigrated) {
+            versions.addMigratedManifest(manifest);
+        }
+        boolean comparesProperties = isMigrated
+                ? sampleCounts.getOrDefault(manifest, 0) < MAX_SAMPLES
+                : hasSameSerializer && versions.wasMigrated(manifest);
+        if (comparesProperties && JacksonMapper.isUsedBy(stored.serializer) && JacksonMapper.isUsedBy(own.serializer)) {
+            JacksonProperties before =
+                    JacksonProperties.of(stored.serializer, bytes).orElseThrow();
+            JacksonProperties after =
+                    JacksonProperties.of(own.serializer, writer.apply(value)).orElseThrow();
+            // Without the migration, new values get the old manifest again. Only their properties tell them apart.
+            Optional<String> unmigrated = before.namesNotSharedWith(after).stream()
+                    .filter(name -> !isMigrated && versions.wasMigrated(manifest, name))
+                    .findFirst();
+            if (unmigrated.isPresent()) {
+                return unmigrated;
+            } else if (isMigrated) {
+                addSample(className, manifest, before, after);
+            }
+        }
+        if (listener != null && !(hasSameSerializer && own.manifest.equals(manifest))) {
+            listener.onOtherVersion(className, isNewer);
+        }
+        return Optional.empty();
+    }
+
+    private void addSample(String className, String manifest, JacksonProperties before, JacksonProperties after) {
+        List<String> changed = before.namesNotSharedWith(after);
+        changed.stream().limit(MAX_NAMES_PER_SAMPLE).forEach(name -> versions.addMigratedProperty(manifest, name));
+        if (!changed.isEmpty()) {
+            sampleCounts.merge(manifest, 1, Integer::sum);
+        } else if (!before.equals(after)) {
+            classesWithMigratedValues.add(className);
+        }
+    }
+
+    /** The migration that reads a manifest decides, because a renamed class counts its versions from the start. Warns if there is none. */
+    private boolean checkIfNewer(Format stored, Format own, String className) {
+        Optional<JacksonMapper> mapper = JacksonMapper.of(stored.serializer);
+        Optional<Object> migration = mapper.map(
+                found -> migrationsIn(found.settings(system)).get(JacksonMapper.classNameIn(stored.manifest)));
+        boolean isNewer = versionIn(stored.manifest)
+                > migration.map(this::currentVersionOf).orElse(versionIn(own.manifest));
+        if (isNewer && mapper.isPresent() && migration.isEmpty() && !hasMigration(className)) {
+            LoggerFactory.getLogger(JacksonMigrations.class)
+                    .warn(
+                            "This node has no JacksonMigration for \"{}\", so it writes version 1, which nodes with the migration"
+                                    + " transform again. Keep a migration with its currentVersion; see docs/guide/schema-evolution.md.",
+                            stored.manifest);
+        }
+        return isNewer;
+    }
+
+    private int currentVersionOf(Object migrationClass) {
+        Object migration = system.dynamicAccess()
+                .createInstanceFor(migrationClass.toString(), List$.MODULE$.empty(), ClassTag$.MODULE$.AnyRef())
+                .get();
+        return (Integer) Reflection.get(migration, MIGRATION, "currentVersion");
+    }
+
+    /** Returns whether a Jackson serializer has a migration for this class. One that writes no class names has it for a supertype. */
+    public boolean hasMigration(String className) {
+        return CollectionConverters.asJava(SerializationExtension.get(system).serializerByIdentity()).values().stream()
+                .flatMap(serializer -> JacksonMapper.of(serializer).stream())
+                .map(mapper -> mapper.settings(system))
+                .anyMatch(settings -> migrationsIn(settings).keySet().stream()
+                        .anyMatch(name -> name.equals(className)
+                                || (!settings.getBoolean("type-in-manifest") && isSubtype(className, name))));
+    }
+
+    private static Map<String, Object> migrationsIn(Config settings) {
+        return settings.getObject("migrations").unwrapped();
+    }
+
+    private boolean isSubtype(String className, String supertype) {
+        ClassLoader loader = system.dynamicAccess().classLoader();
+        try {
+            return loader.loadClass(supertype).isAssignableFrom(loader.loadClass(className));
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether a migration of this class has changed values but no properties. Its old data then looks like data without the migration. */
+    public boolean hasMigratedValues(String className) {
+        return classesWithMigratedValues.contains(className);
+    }
+
+    /** Pekko's Jackson serializers append the version of a migration to the class name. */
+    private static int versionIn(String manifest) {
+        Matcher version = MANIFEST_VERSION.matcher(manifest);
+        return version.find() ? Integer.parseInt(version.group(1)) : 1;
+    }
+}

@@ -38,10 +38,10 @@ final class BesideRelease {
         private final Process client;
         private final PrintWriter clientInput;
 
-        Version(Path jar, boolean hasEntities) throws Exception {
+        Version(Path jar, boolean hasEntities, boolean isOnDisk) throws Exception {
             nodes = LocalCluster.create(
                     hasEntities ? List.of(SampleActor.COUNTER, SampleActor.LEAVES) : List.of(SampleActor.COUNTER),
-                    new LocalCluster.Options("", hasEntities ? List.of("-Xmx2g") : List.of()));
+                    new LocalCluster.Options(isOnDisk ? "uitto.entities.store = disk" : "", hasEntities ? List.of(isOnDisk ? "-Xmx1g" : "-Xmx2g") : List.of()));
             try (FileSystem files = FileSystems.newFileSystem(jar)) {
                 Files.copy(
                         files.getPath("config/cluster.conf"),
@@ -91,14 +91,16 @@ final class BesideRelease {
     /**
      * Arguments: the older jar, the newer one, rounds to warm up, rounds to measure, and optionally the numbers of commands in
      * flight. A round takes 1 s for each of these numbers. With {@code 256:50}, 50 % of the 256 commands are reads.
-     * {@code 256/1000000} writes to a million entities, which the first rounds create.
+     * {@code 256/1000000} writes to a million entities, which the first rounds create. {@code 256/1000000/disk} creates them
+     * before the first round, in the disk store; it needs release 0.4 or later.
      */
     public static void main(String[] arguments) throws Exception {
         List<String> inFlight =
                 arguments.length > 4 ? Stream.of(arguments).skip(4).toList() : DEFAULT_IN_FLIGHT;
         boolean hasEntities = inFlight.stream().anyMatch(level -> level.contains("/"));
-        try (Version older = new Version(Path.of(arguments[0]).toAbsolutePath(), hasEntities);
-                Version newer = new Version(Path.of(arguments[1]).toAbsolutePath(), hasEntities)) {
+        boolean isOnDisk = inFlight.stream().anyMatch(level -> level.endsWith("/disk"));
+        try (Version older = new Version(Path.of(arguments[0]).toAbsolutePath(), hasEntities, isOnDisk);
+                Version newer = new Version(Path.of(arguments[1]).toAbsolutePath(), hasEntities, isOnDisk)) {
             List<List<Turn[]>> pairs = inFlight.stream()
                     .<List<Turn[]>>map(level -> new ArrayList<>())
                     .toList();

@@ -25,7 +25,7 @@ import org.uitto.samples.counter.Counter;
 
 /**
  * The client process of {@link BesideRelease}. For the counter it uses only the API of release 0.1, so it runs on the jar of any
- * version. For each input line {@code IN_FLIGHT[:READ_PERCENT|/ENTITIES] MILLISECONDS} it prints the number of acknowledged
+ * version. For each input line {@code IN_FLIGHT[:READ_PERCENT|/ENTITIES[/disk]] MILLISECONDS} it prints the number of acknowledged
  * commands.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Completions are counted by a latch.
@@ -48,8 +48,11 @@ final class CounterWriter {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             String[] words = line.split(" ", 2);
-            String[] load = words[0].split("[:/]", 2);
+            String[] load = words[0].split("[:/]", 3);
             int parameter = load.length > 1 ? Integer.parseInt(load[1]) : 0;
+            if (load.length > 2) {
+                EntityWrites.createAll(writer.system, parameter);
+            }
             System.out.println(writer.write(
                     Integer.parseInt(load[0]),
                     words[0].contains("/") ? new EntityWrites(writer.system, parameter) : () -> writer.ask(parameter),
@@ -62,6 +65,12 @@ final class CounterWriter {
     private record EntityWrites(ActorSystem<Void> system, int count) implements Supplier<CompletionStage<?>> {
         private static final AtomicInteger CREATED = new AtomicInteger();
         private static final byte[] PAYLOAD = new byte[100];
+
+        static void createAll(ActorSystem<Void> system, int count) throws Exception {
+            if (CREATED.getAndSet(count) < count) {
+                new EntityWorkload(system, null).load(count, System.err::println);
+            }
+        }
 
         @Override
         public CompletionStage<?> get() {

@@ -1,7 +1,9 @@
 package org.uitto.laboratory.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.uitto.laboratory.cluster.LocalCluster.OWN_CLASS_PATH;
 
+import com.google.common.collect.Lists;
 import com.google.common.io.Resources;
 import com.google.common.math.Quantiles;
 import java.io.IOException;
@@ -10,18 +12,21 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import org.uitto.laboratory.internal.chart.Axis;
 import org.uitto.laboratory.internal.chart.Chart;
 import org.uitto.samples.journals.PostgresqlServer;
 
 /**
- * Measures an embedding application for {@code docs/reference/performance.md}, prints tables and writes a chart. Two systems run at a time and take
- * short turns, so that background load affects both equally. Run it with the Maven profile {@code versus}.
+ * Measures an embedding application for {@code docs/reference/performance.md}, prints tables and writes a chart. The compared systems run at the same time and take
+ * short turns, so that background load affects them equally. Run it with the Maven profile {@code versus}.
  */
 final class Performance {
     private static final int TURN_MILLIS = 1_500;
@@ -48,13 +53,15 @@ final class Performance {
             """;
 
     private record Load(String label, PerformanceProcess.Workload workload, int inFlight) {
-        List<Long> runOn(PerformanceCluster cluster) throws IOException {
-            return cluster.ask(workload + " " + inFlight + " " + TURN_MILLIS);
+        Turn runOn(PerformanceCluster cluster, int millis) throws IOException {
+            List<Long> reply = cluster.ask(workload + " " + inFlight + " " + millis);
+            return new Turn(reply.get(0), reply.get(1) / 1e3, reply.get(2) / 1e3);
         }
     }
 
-    /** The commands per second, p50 and p99 (in microseconds) of two consecutive turns. */
-    private record Round(List<Long> own, List<Long> other) {}
+    private record Turn(double perSecond, double p50Millis, double p99Millis) {}
+
+    private static final Load QUERY = new Load("A page of a view", PerformanceProcess.Workload.QUERY, 16);
 
     private static final List<Load> CART_LOADS = List.of(
             new Load("Add an item", PerformanceProcess.Workload.CART, 256),
@@ -69,20 +76,41 @@ final class Performance {
 
     private final int warmUpSeconds;
     private final int roundCount;
+    private final Optional<Path> releasedJar;
 
-    private Performance(int warmUpSeconds, int roundCount) {
+    /** The running systems. The first is compared with each of the others. */
+    private final List<PerformanceCluster> systems = new ArrayList<>();
+
+    private Performance(int warmUpSeconds, int roundCount, Optional<Path> releasedJar) {
         this.warmUpSeconds = warmUpSeconds;
         this.roundCount = roundCount;
+        this.releasedJar = releasedJar;
     }
 
-    /** Arguments: the seconds of warm-up for each system, the number of rounds, and optionally "carts" or "actor" for only one table. */
+    /**
+     * Arguments: the seconds of warm-up for each system, and the number of rounds. Optionally, the samples jar of a release adds
+     * that release to the tables, and "carts" or "actor" selects only one of them. "start" measures only Uitto's first minute; use
+     * it with JVM options in the environment variable {@code JDK_JAVA_OPTIONS}.
+     */
     public static void main(String[] arguments) throws Exception {
-        Performance run = new Performance(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
-        if (!List.of(arguments).contains("actor")) {
-            run.measureCarts();
-        }
-        if (!List.of(arguments).contains("carts")) {
-            run.measureActor();
+        List<String> words = List.of(arguments);
+        Performance run = new Performance(
+                Integer.parseInt(arguments[0]),
+                Integer.parseInt(arguments[1]),
+                words.stream().filter(word -> word.endsWith(".jar")).map(Path::of).findAny());
+        try {
+            if (words.contains("start")) {
+                run.startCarts();
+                return;
+            }
+            if (!words.contains("actor")) {
+                run.measureCarts();
+            }
+            if (!words.contains("carts")) {
+                run.measureActor();
+            }
+        } finally {
+            run.stopSystems();
         }
     }
 
@@ -101,76 +129,131 @@ final class Performance {
                     statement.execute(sql);
                 }
             }
-            try (PerformanceCluster uitto = new PerformanceCluster("Uitto", EMBEDDED);
-                    PerformanceCluster pekko = new PerformanceCluster(
-                            "Cluster Sharding on PostgreSQL", SHARDING.formatted(database.address()))) {
-                writeChart(compare(uitto, pekko, CART_LOADS), uitto.name(), pekko.name());
-                // Pekko's best case: the killed node does not run the shard coordinator.
-                System.out.printf(
-                        Locale.ROOT,
-                        "| Failover | | %,d ms | %,d ms | |%n",
-                        uitto.failoverMillis(uitto.leader()),
-                        pekko.failoverMillis(2));
-            }
+            PerformanceCluster uitto = startCarts();
+            PerformanceCluster pekko =
+                    start("Cluster Sharding on PostgreSQL", SHARDING.formatted(database.address()), OWN_CLASS_PATH);
+            printFirstMinute(pekko);
+            writeChart(compare(systems, CART_LOADS, warmUpSeconds), pekko);
+            // Pekko's best case: the killed node does not run the shard coordinator.
+            long pekkoFailoverMillis = pekko.failoverMillis(2);
+            uitto.createOrders();
+            compare(List.of(uitto), List.of(QUERY), warmUpSeconds / 3);
+            System.out.printf(
+                    Locale.ROOT,
+                    "%nFailover: %s %,d ms, %s %,d ms%n",
+                    uitto.name(),
+                    uitto.failoverMillis(uitto.leader()),
+                    pekko.name(),
+                    pekkoFailoverMillis);
+            stopSystems();
         }
+    }
+
+    /** Starts Uitto and then the release, and measures the first minute of each. Returns the former. */
+    private PerformanceCluster startCarts() throws IOException {
+        System.out.printf("%n| System | First 10 s | First minute | Its last 10 s |%n|---|---|---|---|%n");
+        printFirstMinute(start("Uitto", EMBEDDED, OWN_CLASS_PATH));
+        if (releasedJar.isPresent()) {
+            printFirstMinute(startRelease());
+        }
+        return systems.get(0);
+    }
+
+    private static void printFirstMinute(PerformanceCluster system) throws IOException {
+        double[] rates = new double[6];
+        for (int period = 0; period < rates.length; period++) {
+            rates[period] = CART_LOADS.get(0).runOn(system, 10_000).perSecond();
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %,.0f/s | %,.0f/s | %,.0f/s |%n",
+                system.name(),
+                rates[0],
+                Arrays.stream(rates).average().orElseThrow(),
+                rates[rates.length - 1]);
     }
 
     private void measureActor() throws IOException {
-        try (PerformanceCluster embedded = new PerformanceCluster("`uitto.conf`", EMBEDDED);
-                PerformanceCluster server = new PerformanceCluster(
-                        "`config/cluster.conf`", "include required(classpath(\"config/cluster.conf\"))")) {
-            compare(embedded, server, ACTOR_LOADS);
+        start("`uitto.conf`", EMBEDDED, OWN_CLASS_PATH);
+        start("`config/cluster.conf`", "include required(classpath(\"config/cluster.conf\"))", OWN_CLASS_PATH);
+        if (releasedJar.isPresent()) {
+            startRelease();
+        }
+        compare(systems, ACTOR_LOADS, warmUpSeconds);
+    }
+
+    private PerformanceCluster startRelease() throws IOException {
+        return start("The release", EMBEDDED, PerformanceCluster.classPathOf(releasedJar.orElseThrow()));
+    }
+
+    private PerformanceCluster start(String name, String settings, String classPath) throws IOException {
+        PerformanceCluster system = new PerformanceCluster(name, settings, classPath);
+        systems.add(system);
+        return system;
+    }
+
+    private void stopSystems() throws IOException {
+        while (!systems.isEmpty()) {
+            systems.remove(0).close();
         }
     }
 
-    /** Warms up mostly with the first load, measures, and prints a table of the medians. */
-    private Map<Load, List<Round>> compare(PerformanceCluster own, PerformanceCluster other, List<Load> loads)
-            throws IOException {
-        for (int turn = 0; turn < warmUpSeconds * 1_000 / TURN_MILLIS; turn++) {
-            Load load = loads.get(turn % 2 == 0 ? 0 : turn / 2 % loads.size());
-            load.runOn(own);
-            load.runOn(other);
+    /**
+     * Warms up mostly with the first load, measures, and prints a table of the medians.
+     *
+     * @return the rounds of each load; a round has one turn of each system
+     */
+    private Map<Load, List<Map<PerformanceCluster, Turn>>> compare(
+            List<PerformanceCluster> compared, List<Load> loads, int secondsOfWarmUp) throws IOException {
+        for (int turn = 0; turn < secondsOfWarmUp * 1_000 / TURN_MILLIS; turn++) {
+            runRound(compared, loads.get(turn % 2 == 0 ? 0 : turn / 2 % loads.size()), 0);
         }
-        Map<Load, List<Round>> results = new LinkedHashMap<>();
+        Map<Load, List<Map<PerformanceCluster, Turn>>> results = new LinkedHashMap<>();
         for (int round = 0; round < roundCount; round++) {
             for (Load load : loads) {
-                results.computeIfAbsent(load, added -> new ArrayList<>())
-                        .add(new Round(load.runOn(own), load.runOn(other)));
+                results.computeIfAbsent(load, added -> new ArrayList<>()).add(runRound(compared, load, round));
             }
         }
-        System.out.printf(
-                "%n| Command | In flight | %s | %s | Ratio |%n|---|---|---|---|---|%n", own.name(), other.name());
-        results.forEach((load, rounds) -> System.out.printf(
-                Locale.ROOT,
-                "| %s | %d | %s | %s | %.2f |%n",
-                load.label(),
-                load.inFlight(),
-                cell(rounds.stream().map(Round::own).toList()),
-                cell(rounds.stream().map(Round::other).toList()),
-                median(
-                        rounds,
-                        round -> (double) round.own().get(0) / round.other().get(0))));
+        PerformanceCluster first = compared.get(0);
+        StringBuilder header = new StringBuilder("| Command | In flight |");
+        compared.forEach(system -> header.append(' ').append(system.name()).append(system == first ? " |" : " | Ratio |"));
+        System.out.printf("%n%s%n%s|%n", header, "|---".repeat(2 * compared.size() + 1));
+        results.forEach((load, rounds) -> {
+            System.out.printf("| %s | %d |", load.label(), load.inFlight());
+            for (PerformanceCluster system : compared) {
+                System.out.printf(
+                        Locale.ROOT,
+                        " %,.0f/s (%.1f / %.1f ms) |" + (system == first ? "" : " %.2f |"),
+                        median(rounds, round -> round.get(system).perSecond()),
+                        median(rounds, round -> round.get(system).p50Millis()),
+                        median(rounds, round -> round.get(system).p99Millis()),
+                        median(rounds, round -> round.get(first).perSecond() / round.get(system).perSecond()));
+            }
+            System.out.println();
+        });
         return results;
     }
 
-    private static String cell(List<List<Long>> turns) {
-        return String.format(
-                Locale.ROOT,
-                "%,.0f/s (%.1f / %.1f ms)",
-                median(turns, turn -> turn.get(0)),
-                median(turns, turn -> turn.get(1) / 1e3),
-                median(turns, turn -> turn.get(2) / 1e3));
+    /** Gives each system one turn. The order changes with the round, because a turn leaves background work to the next one. */
+    private static Map<PerformanceCluster, Turn> runRound(List<PerformanceCluster> compared, Load load, int round)
+            throws IOException {
+        Map<PerformanceCluster, Turn> turns = new HashMap<>();
+        for (PerformanceCluster system : round % 2 == 0 ? compared : Lists.reverse(compared)) {
+            turns.put(system, load.runOn(system, TURN_MILLIS));
+        }
+        return turns;
     }
 
     private static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
         return Quantiles.median().compute(all.stream().mapToDouble(figure).toArray());
     }
 
-    private static void writeChart(Map<Load, List<Round>> results, String ownName, String otherName)
+    private void writeChart(Map<Load, List<Map<PerformanceCluster, Turn>>> results, PerformanceCluster other)
             throws IOException {
         Map<String, List<Chart.Point>> curves = new LinkedHashMap<>();
-        curves.put(ownName, curve(results, round -> round.own().get(0)));
-        curves.put(otherName, curve(results, round -> round.other().get(0)));
+        for (PerformanceCluster system : List.of(systems.get(0), other)) {
+            curves.put(system.name(), curve(results, system));
+        }
         Chart chart = new Chart(
                 new Axis(1, 256, true, List.of(1.0, 16.0, 256.0)), 420, tick -> Chart.number(tick) + " in flight");
         double max = curves.values().stream()
@@ -182,10 +265,10 @@ final class Performance {
         Files.writeString(Path.of("target", "performance.svg"), chart.document());
     }
 
-    private static List<Chart.Point> curve(Map<Load, List<Round>> results, ToDoubleFunction<Round> rate) {
+    private static List<Chart.Point> curve(Map<Load, List<Map<PerformanceCluster, Turn>>> results, PerformanceCluster system) {
         return results.entrySet().stream()
                 .map(result -> {
-                    double perSecond = median(result.getValue(), rate);
+                    double perSecond = median(result.getValue(), round -> round.get(system).perSecond());
                     return new Chart.Point(result.getKey().inFlight(), perSecond, Chart.number(perSecond) + "/s");
                 })
                 .toList();

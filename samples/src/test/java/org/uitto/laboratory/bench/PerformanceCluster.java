@@ -3,11 +3,13 @@ package org.uitto.laboratory.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.MoreFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.tools.server.LoopbackPorts;
@@ -35,7 +37,7 @@ final class PerformanceCluster implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
 
     /** Starts the processes, and waits until they serve commands. They exit with this process. */
-    PerformanceCluster(String name, String settings) throws IOException {
+    PerformanceCluster(String name, String settings, String classPath) throws IOException {
         this.name = name;
         for (int number = 0; number <= NODES; number++) {
             boolean isNode = number < NODES;
@@ -52,7 +54,7 @@ final class PerformanceCluster implements AutoCloseable {
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
                             "-cp",
-                            LocalCluster.OWN_CLASS_PATH,
+                            classPath,
                             PerformanceProcess.class.getName(),
                             file.toString())
                     .redirectOutput(isNode ? ProcessBuilder.Redirect.DISCARD : ProcessBuilder.Redirect.PIPE)
@@ -60,6 +62,15 @@ final class PerformanceCluster implements AutoCloseable {
                     .start());
         }
         ask("reach");
+    }
+
+    /** Returns the class path that runs a released samples jar, which lacks this benchmark and Pekko's Jackson serializer. */
+    static String classPathOf(Path releasedJar) {
+        return Stream.concat(
+                        Stream.of(releasedJar.toString()),
+                        Stream.of(LocalCluster.OWN_CLASS_PATH.split(File.pathSeparator, -1))
+                                .filter(entry -> entry.matches(".*(jackson|lz4|paranamer).*jar|.*samples.target.test-classes")))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     String name() {
@@ -76,6 +87,14 @@ final class PerformanceCluster implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> new IOException("The client of " + name + " exited during \"" + request + "\""));
         return Stream.of(reply.split(" ", -1)).skip(1).map(Long::valueOf).toList();
+    }
+
+    /** Makes all nodes host orders with a view, and creates the orders. Until then, they do not affect the other loads. */
+    void createOrders() throws IOException {
+        for (Process node : processes.subList(0, NODES)) {
+            node.outputWriter(UTF_8).append("host-orders\n").flush();
+        }
+        ask("create-orders");
     }
 
     /** Returns the number of the node that leads Uitto's carts. */

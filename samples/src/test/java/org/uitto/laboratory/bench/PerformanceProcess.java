@@ -21,8 +21,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
 import org.uitto.laboratory.internal.run.Latencies;
 import org.uitto.laboratory.workload.AppendLog;
+import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.samples.shop.Cart;
 
 /** A node or the client of a {@link PerformanceCluster}. The client replies to each input line with one line of numbers. */
@@ -41,7 +43,39 @@ final class PerformanceProcess {
         WRITE,
         READ,
         THREE_GROUPS,
-        CART
+        CART,
+        QUERY
+    }
+
+    /** The orders for {@link Workload#QUERY}. A class of its own, because release 0.4 has no views. */
+    private static final class Orders {
+        private static final int COUNT = 100_000;
+        private static final BenchOrder.Population TYPE = BenchOrder.Population.SMALL;
+
+        static void host(ActorSystem<?> system) {
+            ClusterSharding.get(system)
+                    .init(Entity.of(TYPE.key(), context -> new BenchOrder()).withViews(TYPE.view()));
+        }
+
+        static void create(ActorSystem<?> client) {
+            for (int first = 0; first < COUNT; first += BenchOrder.PER_CUSTOMER) {
+                IntStream.range(first, first + BenchOrder.PER_CUSTOMER)
+                        .mapToObj(order -> ClusterSharding.get(client)
+                                .entityRefFor(TYPE.key(), "order-" + order)
+                                .<Long>ask(replyTo -> new TextEntity.Write(new byte[100], replyTo), TIMEOUT)
+                                .toCompletableFuture())
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+        }
+
+        static Supplier<CompletionStage<Object>> pages(ActorSystem<?> client) {
+            var query = ClusterSharding.get(client).query(TYPE.view());
+            return () -> query.prefix(
+                            BenchOrder.customerOf(ThreadLocalRandom.current().nextInt(COUNT)))
+                    .page(ViewsBenchmark.PAGE_ROWS, TIMEOUT)
+                    .thenApply(page -> ViewsBenchmark.requireFull(page.rows()));
+        }
     }
 
     private final ActorSystem<Void> system;
@@ -88,6 +122,12 @@ final class PerformanceProcess {
                     .orElseThrow()
                     .value()
                     .substring(1);
+        } else if (words[0].equals("host-orders")) {
+            Orders.host(system);
+            return "0";
+        } else if (words[0].equals("create-orders")) {
+            Orders.create(system);
+            return "0";
         } else if (words[0].equals("reach")) {
             long startNanos = System.nanoTime();
             IntStream.range(0, FAILOVER_CARTS)
@@ -109,6 +149,8 @@ final class PerformanceProcess {
     private Supplier<CompletionStage<Object>> requestOf(Workload workload) {
         if (workload == Workload.CART) {
             return () -> addItem(ThreadLocalRandom.current().nextInt(CARTS), TIMEOUT);
+        } else if (workload == Workload.QUERY) {
+            return Orders.pages(system);
         }
         List<ActorRef<AppendLog.Command>> actors = GROUPS.stream()
                 .limit(workload == Workload.THREE_GROUPS ? GROUPS.size() : 1)

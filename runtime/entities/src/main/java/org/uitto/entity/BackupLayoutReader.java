@@ -56,7 +56,7 @@ public final class BackupLayoutReader implements EntityLayoutReader {
                     // No split can advance without a leader, and the groups of an unsplit type are independent.
                     return reader.read(Consistency.local(), false)
                             .thenCompose(known ->
-                                    known.splits().isEmpty() ? completedFuture(Layout.UNSPLIT) : failedFuture(failure));
+                                    known.splits().isEmpty() ? completedFuture(new Layout(ownersIn(key, known), Set.of(), Set.of(), "", false)) : failedFuture(failure));
                 });
     }
 
@@ -68,16 +68,15 @@ public final class BackupLayoutReader implements EntityLayoutReader {
                     .forEach(number -> withoutSlices.add(GroupLayout.nameOf(key, number)));
         }
         return new Layout(
-                splitOff.isEmpty()
-                        ? List.of()
-                        : layout.groups(key).stream()
-                                .map(EntityGroup::name)
-                                .sorted()
-                                .toList(),
+                ownersIn(key, layout),
                 withoutSlices,
                 splitOff,
                 layout.pending().map(split -> split.phase().name()).orElse(""),
                 layout.pending().filter(Split::isBeforeCut).isPresent());
+    }
+
+    private static List<String> ownersIn(EntityTypeKey<?> key, GroupLayout layout) {
+        return layout.groups(key).stream().map(EntityGroup::name).sorted().toList();
     }
 
     private static Set<String> groupsOf(EntityTypeKey<?> key, GroupLayout layout, Predicate<Split> filter) {

@@ -275,9 +275,10 @@ final class BackupJob {
         for (GroupId group : List.copyOf(all)) {
             String type = SliceOwners.typeOf(group.value()).orElse("");
             if (!type.isEmpty() && !layouts.containsKey(type) && !failed.containsKey(SliceOwners.firstGroupOf(type))) {
-                Layout layout = new EntityTypeCopier(platform, type, () -> backupCluster.layoutOf(type)).stableLayout();
+                EntityTypeCopier copier = copierOf(type);
+Layout layout = copier.stableLayout();
                 layouts.put(type, layout);
-                layout.groups().forEach(name -> all.add(new GroupId(name)));
+                copier.requiredGroups(layout).forEach(name -> all.add(new GroupId(name)));
                 layout.withoutSlices().forEach(name -> all.remove(new GroupId(name)));
             }
         }
@@ -310,12 +311,16 @@ final class BackupJob {
             }
         }
         for (Map.Entry<String, List<GroupId>> type : byEntityType.entrySet()) {
-            failed.putAll(new EntityTypeCopier(platform, type.getKey(), () -> backupCluster.layoutOf(type.getKey()))
+            failed.putAll(copierOf(type.getKey())
                     .copy(
                             writer,
                             type.getValue(),
                             (group, needsSnapshot) -> writeIfPossible(writer, group, needsSnapshot, before)));
         }
+    }
+
+    private EntityTypeCopier copierOf(String type) {
+        return new EntityTypeCopier(platform, type, request.actors().isEmpty(), () -> backupCluster.layoutOf(type));
     }
 
     /** Writes one group, or returns the reason why that is not possible. */

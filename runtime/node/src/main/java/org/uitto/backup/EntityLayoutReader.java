@@ -12,10 +12,10 @@ import org.uitto.backup.internal.SliceOwners;
 @InternalApi
 public interface EntityLayoutReader {
     /**
-     * The groups of an entity type, as far as splits have changed them. Two layouts are equal only if no split has
+     * The groups of an entity type. Two layouts are equal only if no split has
      * advanced in between.
      *
-     * @param groups the groups that own slices; empty if no slices have ever moved
+     * @param groups the groups that own slices; empty if they are unknown
      * @param withoutSlices the groups of planned and cancelled splits, and those that only nodes with data from before a restore can have
      * @param splitOff the groups whose first entities came from another group, and are therefore not in their logs
      * @param phase the phase of the pending split; empty if there is none
@@ -23,7 +23,7 @@ public interface EntityLayoutReader {
      */
     record Layout(
             List<String> groups, Set<String> withoutSlices, Set<String> splitOff, String phase, boolean isChanging) {
-        /** The layout of a type without splits, and of a group that hosts no entities. */
+        /** The layout of a type without splits whose groups are unknown, and of a group that hosts no entities. */
         public static final Layout UNSPLIT = new Layout(List.of(), Set.of(), Set.of(), "", false);
     }
 

@@ -19,8 +19,10 @@ import org.uitto.platform.Platform;
  * Copies the groups of one entity type so that each slice is in exactly one of them. The groups are copied at different
  * instants, so the copy is valid only if no split has advanced meanwhile. A group that is unavailable is
  * left out. Blocks its thread.
+ *
+ * @param isWhole whether the backup is of all groups, and not of named ones
  */
-record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage<Layout>> layouts) {
+record EntityTypeCopier(Platform platform, String type, boolean isWhole, Supplier<CompletionStage<Layout>> layouts) {
     private static final int MAX_ATTEMPTS = 5;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -34,7 +36,7 @@ record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage
     }
 
     /**
-     * Copies the requested groups, and all others of the type if it was split.
+     * Copies the {@linkplain #requiredGroups required groups}, or else the requested ones.
      *
      * @return the groups that are missing from the backup, each with the reason
      */
@@ -45,12 +47,11 @@ record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage
         try {
             for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
                 Layout layout = stableLayout();
-                names = layout.groups().isEmpty() ? names : layout.groups();
+                names = requiredGroups(layout).isEmpty() ? names : requiredGroups(layout);
                 Map<String, String> failed = copyEach(names, layout, copier);
                 // During a split, the new group may not have its first snapshot yet.
                 boolean mayRetry = !layout.phase().isEmpty() && attempt < MAX_ATTEMPTS;
                 if (layout.equals(layout()) && (failed.isEmpty() || !mayRetry)) {
-
                     return failed;
                 }
                 writer.truncateTo(start);
@@ -66,6 +67,11 @@ record EntityTypeCopier(Platform platform, String type, Supplier<CompletionStage
             names.forEach(name -> failed.put(name, String.valueOf(e.getMessage())));
             return failed;
         }
+    }
+
+    /** Returns the groups that the backup needs even if no node has reported them, as happens while the nodes start. */
+    List<String> requiredGroups(Layout layout) {
+        return isWhole || !layout.splitOff().isEmpty() ? layout.groups() : List.of();
     }
 
     private static Map<String, String> copyEach(List<String> names, Layout layout, GroupCopier copier)

@@ -35,6 +35,7 @@ class EntityTypeCopierTest {
 
     private final List<String> copies = new ArrayList<>();
     private int groupsInFile;
+    private boolean isWhole;
 
     private static Layout split(String phase) {
         return new Layout(List.of(FIRST, SECOND), Set.of(), Set.of(SECOND), phase, phase.equals("CUTTING"));
@@ -47,7 +48,7 @@ class EntityTypeCopierTest {
         BackupLabel label = new BackupLabel(1, "cluster", Instant.EPOCH, Optional.empty());
         try (BackupWriter writer = BackupWriter.create(folder.resolve("backup"), label)) {
             Map<String, String> failed = new EntityTypeCopier(
-                            Platform.jvm(), "T", () -> completedFuture(layouts.apply(queries.getAndIncrement())))
+                            Platform.jvm(), "T", isWhole, () -> completedFuture(layouts.apply(queries.getAndIncrement())))
                     .copy(writer, List.of(requested).stream().map(GroupId::new).toList(), (group, needsSnapshot) -> {
                         if (unavailable.contains(group.value())) {
                             return Optional.of(group + " has no leader.");
@@ -115,6 +116,17 @@ class EntityTypeCopierTest {
                 Set.of(SECOND),
                 copy(query -> Layout.UNSPLIT, Set.of(SECOND), FIRST, SECOND).keySet());
         assertEquals(1, groupsInFile);
+    }
+
+    @Test
+    void aBackupOfAllGroupsNeedsThoseThatNoNodeHasReported() throws IOException {
+        Layout unsplit = new Layout(List.of(FIRST, SECOND), Set.of(), Set.of(), "", false);
+        assertEquals(Map.of(), copy(query -> unsplit, Set.of(SECOND), FIRST));
+
+        isWhole = true;
+        assertEquals(Set.of(SECOND), copy(query -> unsplit, Set.of(SECOND), FIRST).keySet());
+        assertEquals(Map.of(), copy(query -> unsplit, Set.of(), FIRST));
+        assertEquals(List.of(FIRST, FIRST, FIRST, SECOND), copies);
     }
 
     @Test

@@ -67,6 +67,13 @@ class ProgramSimulationTest {
         assertTrue(run(125, 125).contains("PROGRAM: VIEWS"));
     }
 
+    /** The second backup starts when the restored node runs only the first of the type's two groups. */
+    @Tag("thorough")
+    @Test
+    void aBackupRightAfterARestoreHasAllGroups() {
+        assertTrue(run(50_001_723, 50_001_723).contains("OPERATION: RESTORE"));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

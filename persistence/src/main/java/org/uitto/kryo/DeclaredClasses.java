@@ -3,7 +3,9 @@ package org.uitto.kryo;
 import com.esotericsoftware.kryo.DefaultSerializer;
 import java.io.File;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -22,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.uitto.kryo.internal.ClassFields;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.ProtobufMessages;
@@ -47,7 +50,8 @@ final class DeclaredClasses {
             if (!type.isEnum()) {
                 ClassFields.of(type).stream()
                         .filter(ClassFields::isSerialized)
-                        .forEach(field -> collect(field.getGenericType(), parts));
+                        .flatMap(DeclaredClasses::declaredTypesOf)
+.forEach(declared -> collect(declared, parts));
                 parts.addAll(type.isSealed() ? List.of(type.getPermittedSubclasses()) : List.of());
             }
             if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
@@ -70,13 +74,10 @@ final class DeclaredClasses {
         this.searchesClassPath = searchesClassPath;
     }
 
-    /** @param searchesClassPath whether to include the cases of Scala's sealed traits and its value classes, which no class file lists */
+    /** @param searchesClassPath whether to include the cases of Scala's sealed traits, which no class file lists */
     static Set<Class<?>> by(Collection<Class<?>> roots, RegistrationTable explicit, boolean searchesClassPath) {
         DeclaredClasses search = new DeclaredClasses(explicit, searchesClassPath);
         roots.forEach(search::visit);
-        if (searchesClassPath) {
-            search.visitValueClasses();
-        }
         return search.found;
     }
 
@@ -140,28 +141,23 @@ final class DeclaredClasses {
         }
     }
 
-    /** Scala 3 declares a {@code List[Id]} as a list of what the value class {@code Id} wraps, but its elements are {@code Id} objects. */
-    private void visitValueClasses() {
-        List<ClassLoader> loaders = found.stream()
-                .filter(Product.class::isAssignableFrom)
-                .map(Class::getClassLoader)
-                .distinct()
-                .toList();
-        for (ClassLoader loader : loaders) {
-            ClassPathIndex.valueClassesOf(loader).stream()
-                    .filter(this::wrapsDeclaredType)
-                    .forEach(this::visit);
+    /** Scala 3 writes no type arguments for a field, but only for its accessor and its constructor parameter. */
+    private static Stream<Type> declaredTypesOf(Field field) {
+        Class<?> erased = field.getType();
+        if (!field.getGenericType().equals(erased) || erased.getTypeParameters().length == 0) {
+            return Stream.of(field.getGenericType());
         }
-    }
-
-    private boolean wrapsDeclaredType(Class<?> valueClass) {
-        try {
-            return ClassFields.of(valueClass).stream()
-                    .filter(ClassFields::isSerialized)
-                    .allMatch(field -> field.getType().isPrimitive() || visited.contains(field.getType()));
-        } catch (LinkageError e) {
-            return false; // It needs an absent library.
-        }
+        Class<?> owner = field.getDeclaringClass();
+        Stream<Type> accessors = Arrays.stream(owner.getDeclaredMethods())
+                .filter(method -> method.getName().equals(field.getName()))
+                .map(Method::getGenericReturnType);
+        Stream<Type> parameters = Arrays.stream(owner.getDeclaredConstructors())
+                .flatMap(constructor -> Arrays.stream(constructor.getGenericParameterTypes()));
+        return Stream.concat(
+                Stream.of(erased),
+                Stream.concat(accessors, parameters)
+                        .filter(type -> type instanceof ParameterizedType generic
+                                && generic.getRawType().equals(erased)));
     }
 
     private static void collect(Type type, Set<Type> parts) {

@@ -14,7 +14,6 @@ import java.util.List;
 /** The class names in a class file of any version (JVM specification, sections 4.1 and 4.4). */
 final class ClassFile {
     private static final int VERSION_OFFSET = 7;
-    private static final int TEXT_TAG = 1;
     private static final int CLASS_TAG = 7;
 
     private final ByteBuffer bytes;
@@ -34,7 +33,7 @@ final class ClassFile {
             entries[index] = at;
             int tag = content[at];
             at += switch (tag) {
-                case TEXT_TAG -> 3 + bytes.getChar(at + 1);
+                case 1 -> 3 + bytes.getChar(at + 1);
                 case CLASS_TAG, 8, 16, 19, 20 -> 3;
                 case 15 -> 4;
                 case 3, 4, 9, 10, 11, 12, 17, 18 -> 5;
@@ -97,24 +96,10 @@ final class ClassFile {
         return names;
     }
 
-    /** Returns whether the constant pool has {@code name}, such as that of a method that the class calls. */
-    boolean mentions(String name) throws IOException {
-        for (int index = 1; index < entries.length; index++) {
-            if (entries[index] != 0
-                    && bytes.get(entries[index]) == TEXT_TAG
-                    && text(index).equals(name)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private String className(int index) throws IOException {
-        return text(bytes.getChar(entries[index] + 1)).replace('/', '.');
-    }
-
-    private String text(int index) throws IOException {
-        int text = entries[index] + 1;
-        return new DataInputStream(new ByteArrayInputStream(bytes.array(), text, bytes.limit() - text)).readUTF();
+        int text = entries[bytes.getChar(entries[index] + 1)] + 1;
+        return new DataInputStream(new ByteArrayInputStream(bytes.array(), text, bytes.limit() - text))
+                .readUTF()
+                .replace('/', '.');
     }
 }

@@ -45,7 +45,6 @@ public final class ClassPathIndex {
     private static final Map<ClassLoader, ClassPathIndex> BY_LOADER = new WeakHashMap<>();
 
     private final Map<String, List<String>> directSubtypes = new HashMap<>();
-    private final List<String> valueClasses = new ArrayList<>();
     private final Set<String> visited = new HashSet<>();
     private long checksum;
     private boolean isComplete = true;
@@ -99,21 +98,6 @@ public final class ClassPathIndex {
                     .filter(names::add)
                     .forEach(next::add);
         }
-        List<Class<?>> found = load(names, loader);
-        found.removeIf(type -> !base.isAssignableFrom(type));
-        return found;
-    }
-
-    /** Loads, without initializing them, the Scala case classes that extend {@code AnyVal} and that {@code loader} can list. */
-    public static List<Class<?>> valueClassesOf(ClassLoader loader) {
-        return load(
-                indexesOf(loader).stream()
-                        .flatMap(index -> index.valueClasses.stream())
-                        .toList(),
-                loader);
-    }
-
-    private static List<Class<?>> load(Iterable<String> names, ClassLoader loader) {
         List<Class<?>> found = new ArrayList<>();
         for (String name : names) {
             try {
@@ -122,6 +106,7 @@ public final class ClassPathIndex {
                 // It needs an absent library, so no value has this class.
             }
         }
+        found.removeIf(type -> !base.isAssignableFrom(type));
         return found;
     }
 
@@ -222,9 +207,6 @@ public final class ClassPathIndex {
         try {
             ClassFile file = new ClassFile(content);
             for (String supertype : file.supertypes()) {
-                if (supertype.equals("scala.Product") && file.mentions("productArity$extension")) {
-                    valueClasses.add(file.name());
-                }
                 if (!supertype.startsWith("java.")) {
                     directSubtypes
                             .computeIfAbsent(supertype, name -> new ArrayList<>())

@@ -3,9 +3,7 @@ package org.uitto.kryo;
 import com.esotericsoftware.kryo.DefaultSerializer;
 import java.io.File;
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -24,7 +22,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.uitto.kryo.internal.ClassFields;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.ProtobufMessages;
@@ -50,8 +47,8 @@ final class DeclaredClasses {
             if (!type.isEnum()) {
                 ClassFields.of(type).stream()
                         .filter(ClassFields::isSerialized)
-                        .flatMap(DeclaredClasses::declaredTypesOf)
-.forEach(declared -> collect(declared, parts));
+                        .flatMap(ClassFields::declaredTypesOf)
+                        .forEach(declared -> collect(declared, parts));
                 parts.addAll(type.isSealed() ? List.of(type.getPermittedSubclasses()) : List.of());
             }
             if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
@@ -139,25 +136,6 @@ final class DeclaredClasses {
                     .filter(Product.class::isAssignableFrom)
                     .forEach(this::visit);
         }
-    }
-
-    /** Scala 3 writes no type arguments for a field, but only for its accessor and its constructor parameter. */
-    private static Stream<Type> declaredTypesOf(Field field) {
-        Class<?> erased = field.getType();
-        if (!field.getGenericType().equals(erased) || erased.getTypeParameters().length == 0) {
-            return Stream.of(field.getGenericType());
-        }
-        Class<?> owner = field.getDeclaringClass();
-        Stream<Type> accessors = Arrays.stream(owner.getDeclaredMethods())
-                .filter(method -> method.getName().equals(field.getName()))
-                .map(Method::getGenericReturnType);
-        Stream<Type> parameters = Arrays.stream(owner.getDeclaredConstructors())
-                .flatMap(constructor -> Arrays.stream(constructor.getGenericParameterTypes()));
-        return Stream.concat(
-                Stream.of(erased),
-                Stream.concat(accessors, parameters)
-                        .filter(type -> type instanceof ParameterizedType generic
-                                && generic.getRawType().equals(erased)));
     }
 
     private static void collect(Type type, Set<Type> parts) {

@@ -3,10 +3,14 @@ package org.uitto.kryo.internal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reflective access to the instance fields of application classes. Thread-safe. */
@@ -97,5 +101,24 @@ public final class ClassFields {
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("Cannot read the field " + field, e);
         }
+    }
+
+    /** Returns the generic type of a field, or its candidates: Scala 3 writes type arguments only for the accessor and the constructor. */
+    public static Stream<Type> declaredTypesOf(Field field) {
+        Class<?> erased = field.getType();
+        if (!field.getGenericType().equals(erased) || erased.getTypeParameters().length == 0) {
+            return Stream.of(field.getGenericType());
+        }
+        Class<?> owner = field.getDeclaringClass();
+        Stream<Type> accessors = Arrays.stream(owner.getDeclaredMethods())
+                .filter(method -> method.getName().equals(field.getName()))
+                .map(Method::getGenericReturnType);
+        Stream<Type> parameters = Arrays.stream(owner.getDeclaredConstructors())
+                .flatMap(constructor -> Arrays.stream(constructor.getGenericParameterTypes()));
+        return Stream.concat(
+                Stream.of(erased),
+                Stream.concat(accessors, parameters)
+                        .filter(type -> type instanceof ParameterizedType generic
+                                && generic.getRawType().equals(erased)));
     }
 }

@@ -55,8 +55,9 @@ public final class BackupLayoutReader implements EntityLayoutReader {
                     }
                     // No split can advance without a leader, and the groups of an unsplit type are independent.
                     return reader.read(Consistency.local(), false)
-                            .thenCompose(known ->
-                                    known.splits().isEmpty() ? completedFuture(new Layout(ownersIn(key, known), Set.of(), Set.of(), "", false)) : failedFuture(failure));
+                            .thenCompose(known -> known.splits().isEmpty()
+                                    ? completedFuture(new Layout(ownersIn(key, known), Set.of(), Set.of(), "", false))
+                                    : failedFuture(failure));
                 });
     }
 

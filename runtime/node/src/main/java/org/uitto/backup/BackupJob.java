@@ -276,7 +276,7 @@ final class BackupJob {
             String type = SliceOwners.typeOf(group.value()).orElse("");
             if (!type.isEmpty() && !layouts.containsKey(type) && !failed.containsKey(SliceOwners.firstGroupOf(type))) {
                 EntityTypeCopier copier = copierOf(type);
-Layout layout = copier.stableLayout();
+                Layout layout = copier.stableLayout();
                 layouts.put(type, layout);
                 copier.requiredGroups(layout).forEach(name -> all.add(new GroupId(name)));
                 layout.withoutSlices().forEach(name -> all.remove(new GroupId(name)));

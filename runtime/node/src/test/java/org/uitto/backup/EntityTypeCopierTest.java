@@ -48,7 +48,10 @@ class EntityTypeCopierTest {
         BackupLabel label = new BackupLabel(1, "cluster", Instant.EPOCH, Optional.empty());
         try (BackupWriter writer = BackupWriter.create(folder.resolve("backup"), label)) {
             Map<String, String> failed = new EntityTypeCopier(
-                            Platform.jvm(), "T", isWhole, () -> completedFuture(layouts.apply(queries.getAndIncrement())))
+                            Platform.jvm(),
+                            "T",
+                            isWhole,
+                            () -> completedFuture(layouts.apply(queries.getAndIncrement())))
                     .copy(writer, List.of(requested).stream().map(GroupId::new).toList(), (group, needsSnapshot) -> {
                         if (unavailable.contains(group.value())) {
                             return Optional.of(group + " has no leader.");
@@ -124,7 +127,8 @@ class EntityTypeCopierTest {
         assertEquals(Map.of(), copy(query -> unsplit, Set.of(SECOND), FIRST));
 
         isWhole = true;
-        assertEquals(Set.of(SECOND), copy(query -> unsplit, Set.of(SECOND), FIRST).keySet());
+        assertEquals(
+                Set.of(SECOND), copy(query -> unsplit, Set.of(SECOND), FIRST).keySet());
         assertEquals(Map.of(), copy(query -> unsplit, Set.of(), FIRST));
         assertEquals(List.of(FIRST, FIRST, FIRST, SECOND), copies);
     }

@@ -41,7 +41,9 @@ final class BesideRelease {
         Version(Path jar, boolean hasEntities, boolean isOnDisk) throws Exception {
             nodes = LocalCluster.create(
                     hasEntities ? List.of(SampleActor.COUNTER, SampleActor.LEAVES) : List.of(SampleActor.COUNTER),
-                    new LocalCluster.Options(isOnDisk ? "uitto.entities.store = disk" : "", hasEntities ? List.of(isOnDisk ? "-Xmx1g" : "-Xmx2g") : List.of()));
+                    new LocalCluster.Options(
+                            isOnDisk ? "uitto.entities.store = disk" : "",
+                            hasEntities ? List.of(isOnDisk ? "-Xmx1g" : "-Xmx2g") : List.of()));
             try (FileSystem files = FileSystems.newFileSystem(jar)) {
                 Files.copy(
                         files.getPath("config/cluster.conf"),

@@ -97,7 +97,10 @@ final class Performance {
         Performance run = new Performance(
                 Integer.parseInt(arguments[0]),
                 Integer.parseInt(arguments[1]),
-                words.stream().filter(word -> word.endsWith(".jar")).map(Path::of).findAny());
+                words.stream()
+                        .filter(word -> word.endsWith(".jar"))
+                        .map(Path::of)
+                        .findAny());
         try {
             if (words.contains("start")) {
                 run.startCarts();
@@ -216,7 +219,8 @@ final class Performance {
         }
         PerformanceCluster first = compared.get(0);
         StringBuilder header = new StringBuilder("| Command | In flight |");
-        compared.forEach(system -> header.append(' ').append(system.name()).append(system == first ? " |" : " | Ratio |"));
+        compared.forEach(
+                system -> header.append(' ').append(system.name()).append(system == first ? " |" : " | Ratio |"));
         System.out.printf("%n%s%n%s|%n", header, "|---".repeat(2 * compared.size() + 1));
         results.forEach((load, rounds) -> {
             System.out.printf("| %s | %d |", load.label(), load.inFlight());
@@ -227,7 +231,10 @@ final class Performance {
                         median(rounds, round -> round.get(system).perSecond()),
                         median(rounds, round -> round.get(system).p50Millis()),
                         median(rounds, round -> round.get(system).p99Millis()),
-                        median(rounds, round -> round.get(first).perSecond() / round.get(system).perSecond()));
+                        median(
+                                rounds,
+                                round -> round.get(first).perSecond()
+                                        / round.get(system).perSecond()));
             }
             System.out.println();
         });
@@ -265,10 +272,12 @@ final class Performance {
         Files.writeString(Path.of("target", "performance.svg"), chart.document());
     }
 
-    private static List<Chart.Point> curve(Map<Load, List<Map<PerformanceCluster, Turn>>> results, PerformanceCluster system) {
+    private static List<Chart.Point> curve(
+            Map<Load, List<Map<PerformanceCluster, Turn>>> results, PerformanceCluster system) {
         return results.entrySet().stream()
                 .map(result -> {
-                    double perSecond = median(result.getValue(), round -> round.get(system).perSecond());
+                    double perSecond =
+                            median(result.getValue(), round -> round.get(system).perSecond());
                     return new Chart.Point(result.getKey().inFlight(), perSecond, Chart.number(perSecond) + "/s");
                 })
                 .toList();

@@ -69,7 +69,8 @@ final class PerformanceCluster implements AutoCloseable {
         return Stream.concat(
                         Stream.of(releasedJar.toString()),
                         Stream.of(LocalCluster.OWN_CLASS_PATH.split(File.pathSeparator, -1))
-                                .filter(entry -> entry.matches(".*(jackson|lz4|paranamer).*jar|.*samples.target.test-classes")))
+                                .filter(entry ->
+                                        entry.matches(".*(jackson|lz4|paranamer).*jar|.*samples.target.test-classes")))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 

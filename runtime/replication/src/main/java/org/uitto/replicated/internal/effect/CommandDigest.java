@@ -360,7 +360,8 @@ public final class CommandDigest {
                 next.addAll(List.of(Objects.requireNonNullElse(type.getPermittedSubclasses(), new Class<?>[0])));
                 DESCRIPTIONS.get(type).properties.stream()
                         .filter(property -> !property.isOnlyForKryo) // It may be a service, with countless classes.
-                        .forEach(property -> next.add(property.field.getGenericType()));
+                        .flatMap(property -> ClassFields.declaredTypesOf(property.field))
+                        .forEach(next::add);
             } catch (NoClassDefFoundError | TypeNotPresentException e) {
                 found.remove(type); // A library's class may name an optional dependency.
                 return;

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.ClassFields;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 
@@ -94,7 +95,7 @@ public final class CodeChecksum {
             if (!type.isPrimitive() && type.getClassLoader() != null && isApplicationClass(type) && found.add(type)) {
                 next.addAll(List.of(type.getNestHost().getNestMembers()));
                 for (Field field : type.getDeclaredFields()) {
-                    addClassesOf(field.getGenericType(), next);
+                    ClassFields.declaredTypesOf(field).forEach(declared -> addClassesOf(declared, next));
                     next.add(field.getType());
                 }
                 if (type.isSealed()) {

@@ -66,6 +66,8 @@ final class CounterWriter {
         private static final AtomicInteger CREATED = new AtomicInteger();
         private static final byte[] PAYLOAD = new byte[100];
 
+        @SuppressWarnings(
+                "NullAway") // Loading does not use the cluster, and the constructor must be that of release 0.4.
         static void createAll(ActorSystem<Void> system, int count) throws Exception {
             if (CREATED.getAndSet(count) < count) {
                 new EntityWorkload(system, null).load(count, System.err::println);

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import org.uitto.laboratory.internal.chart.Axis;
@@ -60,6 +61,13 @@ final class Performance {
     }
 
     private record Turn(double perSecond, double p50Millis, double p99Millis) {}
+
+    /** One turn of each system. */
+    private record Round(Map<PerformanceCluster, Turn> turns) {
+        Turn of(PerformanceCluster system) {
+            return Objects.requireNonNull(turns.get(system));
+        }
+    }
 
     private static final Load QUERY = new Load("A page of a view", PerformanceProcess.Workload.QUERY, 16);
 
@@ -204,14 +212,14 @@ final class Performance {
     /**
      * Warms up mostly with the first load, measures, and prints a table of the medians.
      *
-     * @return the rounds of each load; a round has one turn of each system
+     * @return the rounds of each load
      */
-    private Map<Load, List<Map<PerformanceCluster, Turn>>> compare(
-            List<PerformanceCluster> compared, List<Load> loads, int secondsOfWarmUp) throws IOException {
+    private Map<Load, List<Round>> compare(List<PerformanceCluster> compared, List<Load> loads, int secondsOfWarmUp)
+            throws IOException {
         for (int turn = 0; turn < secondsOfWarmUp * 1_000 / TURN_MILLIS; turn++) {
             runRound(compared, loads.get(turn % 2 == 0 ? 0 : turn / 2 % loads.size()), 0);
         }
-        Map<Load, List<Map<PerformanceCluster, Turn>>> results = new LinkedHashMap<>();
+        Map<Load, List<Round>> results = new LinkedHashMap<>();
         for (int round = 0; round < roundCount; round++) {
             for (Load load : loads) {
                 results.computeIfAbsent(load, added -> new ArrayList<>()).add(runRound(compared, load, round));
@@ -228,13 +236,13 @@ final class Performance {
                 System.out.printf(
                         Locale.ROOT,
                         " %,.0f/s (%.1f / %.1f ms) |" + (system == first ? "" : " %.2f |"),
-                        median(rounds, round -> round.get(system).perSecond()),
-                        median(rounds, round -> round.get(system).p50Millis()),
-                        median(rounds, round -> round.get(system).p99Millis()),
+                        median(rounds, round -> round.of(system).perSecond()),
+                        median(rounds, round -> round.of(system).p50Millis()),
+                        median(rounds, round -> round.of(system).p99Millis()),
                         median(
                                 rounds,
-                                round -> round.get(first).perSecond()
-                                        / round.get(system).perSecond()));
+                                round -> round.of(first).perSecond()
+                                        / round.of(system).perSecond()));
             }
             System.out.println();
         });
@@ -242,21 +250,19 @@ final class Performance {
     }
 
     /** Gives each system one turn. The order changes with the round, because a turn leaves background work to the next one. */
-    private static Map<PerformanceCluster, Turn> runRound(List<PerformanceCluster> compared, Load load, int round)
-            throws IOException {
+    private static Round runRound(List<PerformanceCluster> compared, Load load, int round) throws IOException {
         Map<PerformanceCluster, Turn> turns = new HashMap<>();
         for (PerformanceCluster system : round % 2 == 0 ? compared : Lists.reverse(compared)) {
             turns.put(system, load.runOn(system, TURN_MILLIS));
         }
-        return turns;
+        return new Round(turns);
     }
 
     private static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
         return Quantiles.median().compute(all.stream().mapToDouble(figure).toArray());
     }
 
-    private void writeChart(Map<Load, List<Map<PerformanceCluster, Turn>>> results, PerformanceCluster other)
-            throws IOException {
+    private void writeChart(Map<Load, List<Round>> results, PerformanceCluster other) throws IOException {
         Map<String, List<Chart.Point>> curves = new LinkedHashMap<>();
         for (PerformanceCluster system : List.of(systems.get(0), other)) {
             curves.put(system.name(), curve(results, system));
@@ -272,12 +278,11 @@ final class Performance {
         Files.writeString(Path.of("target", "performance.svg"), chart.document());
     }
 
-    private static List<Chart.Point> curve(
-            Map<Load, List<Map<PerformanceCluster, Turn>>> results, PerformanceCluster system) {
+    private static List<Chart.Point> curve(Map<Load, List<Round>> results, PerformanceCluster system) {
         return results.entrySet().stream()
                 .map(result -> {
                     double perSecond =
-                            median(result.getValue(), round -> round.get(system).perSecond());
+                            median(result.getValue(), round -> round.of(system).perSecond());
                     return new Chart.Point(result.getKey().inFlight(), perSecond, Chart.number(perSecond) + "/s");
                 })
                 .toList();

@@ -20,8 +20,12 @@ livePath: /live
 # How long a node may take to start, which includes a restore.
 startupMinutes: 30
 
-# Passed in JDK_JAVA_OPTIONS. Options on the image's command line take precedence.
-jvmOptions: -XX:MaxRAMPercentage=50
+# Passed in JDK_JAVA_OPTIONS. Options on the image's command line take precedence. All but the first are from
+# config/small-machine.options, which explains them: they shorten the warm-up of a pod with up to four cores.
+jvmOptions: >-
+  -XX:MaxRAMPercentage=50
+  -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80 -XX:CompileThresholdScaling=0.15
+  -XX:MaxGCPauseMillis=40 -XX:+UseTransparentHugePages
 
 # Further settings, as HOCON. They override the chart's, which override the image's application.conf.
 settings: ""

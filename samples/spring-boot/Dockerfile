@@ -14,5 +14,9 @@ VOLUME /data
 ENV UITTO_DATA_DIRECTORY=/data SERVER_ADDRESS=0.0.0.0
 EXPOSE 7351 8081
 
+# These shorten the warm-up on up to four cores, with JDK 17 and 25. Uitto's config/small-machine.options explains them.
+ENV JDK_JAVA_OPTIONS="-XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80 -XX:CompileThresholdScaling=0.15 \
+    -XX:MaxGCPauseMillis=40 -XX:+UseTransparentHugePages"
+
 # Java receives SIGTERM itself, and transfers leadership before it exits. A restarted container may have a new address.
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-Dsun.net.inetaddr.ttl=5", "-jar", "/opt/tickets.jar"]

@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SmallMachineOptionsTest {
     /** The file makes the JVM ignore unrecognized options, so a misspelled or removed one would go unnoticed. */
@@ -27,5 +32,21 @@ class SmallMachineOptionsTest {
                 .toList();
         assertEquals(6, everywhere.size());
         everywhere.forEach(option -> assertTrue(output.contains(option + " "), output));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"config/helm/values.yaml", "samples/spring-boot/Dockerfile"})
+    void applicationsGetTheSameOptions(String file) throws IOException {
+        List<String> found = Pattern.compile("-XX:(?!MaxRAMPercentage)[^\\s\"]+")
+                .matcher(Files.readString(Path.of("..", file)))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+
+        assertEquals(
+                SmallMachineOptions.javaOptions().stream()
+                        .filter(option -> !option.contains("IgnoreUnrecognized"))
+                        .toList(),
+                found);
     }
 }

@@ -41,9 +41,10 @@ final class BesideRelease {
         Version(Path jar, boolean hasEntities, boolean isOnDisk) throws Exception {
             nodes = LocalCluster.create(
                     hasEntities ? List.of(SampleActor.COUNTER, SampleActor.LEAVES) : List.of(SampleActor.COUNTER),
-                    new LocalCluster.Options(
-                            isOnDisk ? "uitto.entities.store = disk" : "",
-                            hasEntities ? List.of(isOnDisk ? "-Xmx1g" : "-Xmx2g") : List.of()));
+                    isOnDisk
+                            ? new LocalCluster.Options("uitto.entities.store = disk", List.of("-Xmx1g"))
+                                    .at(() -> List.of("a"))
+                            : new LocalCluster.Options("", hasEntities ? List.of("-Xmx2g") : List.of()));
             try (FileSystem files = FileSystems.newFileSystem(jar)) {
                 Files.copy(
                         files.getPath("config/cluster.conf"),
@@ -94,7 +95,7 @@ final class BesideRelease {
      * Arguments: the older jar, the newer one, rounds to warm up, rounds to measure, and optionally the numbers of commands in
      * flight. A round takes 1 s for each of these numbers. With {@code 256:50}, 50 % of the 256 commands are reads.
      * {@code 256/1000000} writes to a million entities, which the first rounds create. {@code 256/1000000/disk} creates them
-     * before the first round, in the disk store; it needs release 0.4 or later.
+     * before the first round, in the disk store of a single node; it needs release 0.4 or later.
      */
     public static void main(String[] arguments) throws Exception {
         List<String> inFlight =

@@ -43,6 +43,10 @@ final class CounterWriter {
 
     /** The only argument is the configuration file. */
     public static void main(String[] arguments) throws Exception {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            System.err.println("The benchmark's client failed: " + failure);
+            Runtime.getRuntime().halt(1);
+        });
         CounterWriter writer = new CounterWriter(ConfigFactory.load(ConfigFactory.parseFile(new File(arguments[0]))
                 .withFallback(ConfigFactory.parseResources("application.conf"))));
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
@@ -64,13 +68,23 @@ final class CounterWriter {
     /** Writes to entities at random, once all exist. A class of its own, because release 0.1 has no entities. */
     private record EntityWrites(ActorSystem<Void> system, int count) implements Supplier<CompletionStage<?>> {
         private static final AtomicInteger CREATED = new AtomicInteger();
+        private static final int MAX_START_ATTEMPTS = 12;
         private static final byte[] PAYLOAD = new byte[100];
 
         @SuppressWarnings(
                 "NullAway") // Loading does not use the cluster, and the constructor must be that of release 0.4.
         static void createAll(ActorSystem<Void> system, int count) throws Exception {
             if (CREATED.getAndSet(count) < count) {
-                new EntityWorkload(system, null).load(count, System.err::println);
+                EntityWorkload entities = new EntityWorkload(system, null);
+                for (int attempt = 1; attempt < MAX_START_ATTEMPTS; attempt++) {
+                    if (entities.write(0)
+                            .handle((reply, failure) -> failure == null)
+                            .toCompletableFuture()
+                            .get()) {
+                        break; // The nodes have started.
+                    }
+                }
+                entities.load(count, System.err::println);
             }
         }
 

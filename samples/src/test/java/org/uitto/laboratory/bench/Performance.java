@@ -144,11 +144,12 @@ final class Performance {
             PerformanceCluster pekko =
                     start("Cluster Sharding on PostgreSQL", SHARDING.formatted(database.address()), OWN_CLASS_PATH);
             printFirstMinute(pekko);
-            writeChart(compare(systems, CART_LOADS, warmUpSeconds), pekko);
+            int remainingSeconds = warmUpSeconds - 60;
+            writeChart(compare(systems, CART_LOADS, remainingSeconds), pekko);
             // Pekko's best case: the killed node does not run the shard coordinator.
             long pekkoFailoverMillis = pekko.failoverMillis(2);
             uitto.createOrders();
-            compare(List.of(uitto), List.of(QUERY), warmUpSeconds / 3);
+            compare(List.of(uitto), List.of(QUERY), remainingSeconds / 3);
             System.out.printf(
                     Locale.ROOT,
                     "%nFailover: %s %,d ms, %s %,d ms%n",

@@ -1,12 +1,12 @@
 package org.uitto.kryo.internal;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -109,16 +109,21 @@ public final class ClassFields {
         if (!field.getGenericType().equals(erased) || erased.getTypeParameters().length == 0) {
             return Stream.of(field.getGenericType());
         }
-        Class<?> owner = field.getDeclaringClass();
-        Stream<Type> accessors = Arrays.stream(owner.getDeclaredMethods())
-                .filter(method -> method.getName().equals(field.getName()))
-                .map(Method::getGenericReturnType);
-        Stream<Type> parameters = Arrays.stream(owner.getDeclaredConstructors())
-                .flatMap(constructor -> Arrays.stream(constructor.getGenericParameterTypes()));
-        return Stream.concat(
-                Stream.of(erased),
-                Stream.concat(accessors, parameters)
-                        .filter(type -> type instanceof ParameterizedType generic
-                                && generic.getRawType().equals(erased)));
+        List<Type> candidates = new ArrayList<>();
+        try {
+            for (Method method : field.getDeclaringClass().getDeclaredMethods()) {
+                if (method.getName().equals(field.getName())) {
+                    candidates.add(method.getGenericReturnType());
+                }
+            }
+            for (Constructor<?> constructor : field.getDeclaringClass().getDeclaredConstructors()) {
+                candidates.addAll(List.of(constructor.getGenericParameterTypes()));
+            }
+        } catch (LinkageError | TypeNotPresentException e) {
+            // A method names an absent library, which the field does not need.
+        }
+        candidates.removeIf(type -> !(type instanceof ParameterizedType generic
+                && generic.getRawType().equals(erased)));
+        return Stream.concat(Stream.of(erased), candidates.stream());
     }
 }

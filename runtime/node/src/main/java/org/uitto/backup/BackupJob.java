@@ -171,6 +171,8 @@ final class BackupJob {
                 before.filter(any -> continuation.isEmpty()).ifPresent(earlier -> reportMissingGroups(earlier, groups));
                 try {
                     writeConsistently(writer, groups, before);
+                    // An entity type's layout also names groups that no node has reported.
+                    writer.ends().keySet().forEach(group -> failed.remove(group.value()));
                     fullInstead.removeAll(files.copyAll(writer));
                     return;
                 } catch (UnusableBackupException e) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -58,6 +59,14 @@ class GroupIsolationTest extends LoopbackGroups {
     void stoppingAGroupOnItsLeaderTransfersLeadershipFirst() throws Exception {
         startCounter("one");
         increment("a", "one");
+        // The first commit needs only two voters. The third is admitted only while both others run.
+        TestProbe.create(cluster.system("a")).awaitAssert(TIMEOUT, () -> {
+            NODES.forEach(node -> assertTrue(
+                    Set.of(Role.LEADER, Role.FOLLOWER)
+                            .contains(statusOf(node, "one").group().role()),
+                    node));
+            return true;
+        });
         String leader = leaderOf("one");
         String other = NODES.get((NODES.indexOf(leader) + 1) % NODES.size());
         Queue<ProtocolEvent> seen = new ConcurrentLinkedQueue<>();

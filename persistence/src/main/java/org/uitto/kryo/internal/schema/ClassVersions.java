@@ -3,6 +3,7 @@ package org.uitto.kryo.internal.schema;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +144,12 @@ public final class ClassVersions {
         }
     }
 
+    /** Returns whether the local class with this id declares a field as removed. */
+    public boolean isDeclaredRemoved(int id, String field) {
+        ClassSchema own = registry.local(id);
+        return own != null && own.removed().contains(field);
+    }
+
     /** Returns whether two schemas of an application's class differ in more than order and annotations. */
     public static boolean isOtherVersion(ClassSchema own, ClassSchema written) {
         return own.id() >= RegisteredType.FIRST_USER_ID
@@ -195,7 +202,7 @@ public final class ClassVersions {
                                 .anyMatch(same -> same.isSameField(field)
                                         && reading.migration.inputs().contains(same.name())))
                 .filter(field -> !registry.isRemovedWithoutMigration(own.id(), field.name()))
-                .findFirst();
+                .min(Comparator.comparing(field -> has(own, field))); // A removed field is the likelier source.
         Optional<FieldSchema> target = unfilled.or(() -> targets.stream().findFirst());
         if (source.isEmpty()
                 || target.isEmpty()

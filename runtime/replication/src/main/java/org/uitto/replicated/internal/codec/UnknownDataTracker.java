@@ -30,7 +30,9 @@ public final class UnknownDataTracker {
         /** Whole events, so this replica is behind the others. */
         EVENTS,
         /** The whole state. */
-        STATE
+        STATE,
+        /** The snapshot lacks data that this node's classes can represent by now, so only a peer has a usable state. */
+        SNAPSHOT
     }
 
     private final Set<Omission> omissions = new LinkedHashSet<>();
@@ -48,7 +50,12 @@ public final class UnknownDataTracker {
 
     /** Returns whether the whole state is missing. */
     public boolean isStateless() {
-        return extent == Extent.STATE;
+        return extent.compareTo(Extent.STATE) >= 0;
+    }
+
+    /** Returns whether the snapshot must be replaced by that of a peer. */
+    public boolean needsOtherSnapshot() {
+        return extent == Extent.SNAPSHOT;
     }
 
     /** Returns a node whose classes can represent the missing data, if one is known. */

@@ -452,6 +452,11 @@ public final class ValueCodec {
         return kryo.hasPlaceFor(omission);
     }
 
+    /** Returns whether this node's classes now declare a field that was skipped earlier as removed. */
+    public boolean isDeclaredRemoved(Omission omission) {
+        return versions.isDeclaredRemoved(omission.classId(), omission.part());
+    }
+
     /** Reads the next value, whose schemas are unknown. After a failure, the following value can still be read. */
     public Object read(Input input) throws CodecException {
         return read(input, ClassShapes.NONE, omission -> {});

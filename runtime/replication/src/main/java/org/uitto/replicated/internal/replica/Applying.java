@@ -98,7 +98,9 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                     restored,
                     GroupMemoryLimit.isOutOfMemory(cause) ? cause : ApplicationExceptionPolicy.contain(cause));
         }
-        if (replica.repair.isLost()) {
+        if (replica.applied.skipped().needsOtherSnapshot()) {
+            return onIncompleteSnapshot(restored.index());
+        } else if (replica.repair.isLost()) {
             replica.repair.onReplaced(Math.max(restored.index(), replica.highestIndex), false);
         }
         replica.events.onRestored();
@@ -106,6 +108,18 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
 
         onApplied(restored.position());
         return this;
+    }
+
+    /** If a peer has sent the snapshot, a later one is requested, so that the peer does not send the same one again. */
+    private Behavior<ReplicaInput> onIncompleteSnapshot(long index) {
+        long minIndex = replica.repair.isLost() ? index + 1 : index;
+        String reason = "The snapshot of this replica lacks " + replica.applied.skipped()
+                + ", because older classes of the application have written it. The replica serves nothing until it has copied"
+                + " the state of an updated peer. If no peer has the complete state, restore a backup.";
+        getContext().getLog().warn(reason);
+        replica.applied.discard();
+        replica.repair.onLost(reason);
+        return AwaitingState.afterLoss(replica, minIndex);
     }
 
     private Behavior<ReplicaInput> onRestoreFailed(SnapshotRestored restored, Throwable cause) {

@@ -31,7 +31,7 @@ import org.uitto.store.internal.snapshot.SnapshotFolders;
 /**
  * The phase of a replica whose group inherits its initial state, until it has that state or a snapshot. If neither arrives,
  * it fetches a snapshot from a peer; see {@code docs/internals/mechanisms/splitting.md}. A replica that has started
- * {@linkplain ReplicaSetup#isStateless without its state} stays in this phase. One whose store is corrupt returns to it.
+ * {@linkplain ReplicaSetup#isStateless without its state} stays in this phase. One whose store is corrupt, or whose snapshot is incomplete, returns to it.
  */
 final class AwaitingState<Command, Event, State> extends Replica<Command, Event, State> {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
@@ -46,7 +46,7 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
     private int checkCount;
     private boolean hasFailedToInherit;
 
-    /** The index of a snapshot that Raft has, but that cannot be opened. */
+    /** The lowest index of a snapshot that can replace the unusable one that Raft has. */
     private long lostSnapshotIndex;
 
     AwaitingState(ReplicaContext<Command, Event, State> replica) {
@@ -61,7 +61,7 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
         return phase;
     }
 
-    /** Returns the phase of a replica whose store is corrupt. It turns to a peer at once. */
+    /** Returns the phase of a replica that has lost its state. It turns to a peer at once. */
     static <Command, Event, State> AwaitingState<Command, Event, State> afterLoss(
             ReplicaContext<Command, Event, State> replica, long snapshotIndex) {
         AwaitingState<Command, Event, State> phase = new AwaitingState<>(replica);

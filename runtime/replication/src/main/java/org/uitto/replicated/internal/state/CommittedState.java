@@ -449,10 +449,12 @@ public final class CommittedState<Event, State> {
         reader.versions.onRestoring(index);
         for (Omission omission : UnknownDataTracker.omissions(
                 metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
-            Extent missing = omission.part().isEmpty()
-                    ? Extent.EVENTS
-                    : Extent.PARTS; // An unknown class means that whole events are missing.
-            reader.skip(codec.canRepresent(omission) ? Extent.STATE : missing, omission);
+            if (codec.canRepresent(omission)) {
+                reader.skipped.record(Extent.SNAPSHOT, omission, Optional.empty());
+            } else if (!codec.isDeclaredRemoved(omission)) {
+                // An unknown class means that whole events are missing.
+                reader.skip(omission.part().isEmpty() ? Extent.EVENTS : Extent.PARTS, omission);
+            }
         }
     }
 

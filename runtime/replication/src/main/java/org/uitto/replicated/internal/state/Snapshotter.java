@@ -172,8 +172,8 @@ public final class Snapshotter {
                 context.getLog()
                         .error(
                                 "Snapshots were postponed because this node runs older application classes, which lack {}. The log has reached {} bytes, so it takes a snapshot"
-                                        + " without that data. After updating this node, delete its data so that it gets the complete"
-                                        + " state from its peers.",
+                                        + " without that data. Update this node; it then copies the complete"
+                                        + " state from a peer. If the data is of a removed field, declare that with @Removed.",
                                 applied.skipped(),
                                 bytesSinceSnapshot);
             }
@@ -265,8 +265,8 @@ public final class Snapshotter {
         if (isStopped) {
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(NOT_PARTICIPATING)));
         } else if (!isStateValid) {
-            Optional<String> error =
-                    Optional.of("its state has diverged from the other nodes or is corrupt, and is being replaced");
+            Optional<String> error = Optional.of(
+                    "its state has diverged from the other nodes or is corrupt or incomplete, and is being replaced");
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, error));
         } else if (isInProgress()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));

@@ -43,6 +43,8 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.SnapshotOutcome.Result;
 import org.uitto.testkit.SeededRandom;
@@ -255,7 +257,7 @@ final class ProgramOperator {
             endFaults();
             world.runFor(Duration.ofSeconds(2));
             awaitAll();
-            groups().forEach(group -> cluster.nodes().forEach(node -> takeSnapshot(group, node)));
+            groups().forEach(group -> cluster.nodes().forEach(node -> awaitMigration(group, node)));
             updateTo(Release.THIRD);
         }
     }
@@ -264,12 +266,26 @@ final class ProgramOperator {
         return cluster.client().operations().takeSnapshot(group, SimulatedCluster.addressOf(node), TIMEOUT);
     }
 
-    private void takeSnapshot(String group, NodeId node) {
+    /** Takes snapshots until the status shows that the node stores no old state, as the manual requires before a migration is removed. */
+    private void awaitMigration(String group, NodeId node) {
         await(retry(
-                "A snapshot",
+                "The migration of " + group + " on " + node,
                 () -> requestSnapshot(group, node)
-                        .thenAccept(outcome -> require(
-                                outcome.result() == Result.TAKEN || outcome.result() == Result.NOTHING_NEW, outcome))));
+                        .thenCompose(outcome -> {
+                            require(
+                                    outcome.result() == Result.TAKEN || outcome.result() == Result.NOTHING_NEW,
+                                    outcome);
+                            return cluster.client()
+                                    .operations()
+                                    .status(group, SimulatedCluster.addressOf(node), TIMEOUT);
+                        })
+                        .thenAccept(status -> require(hasNoOldState(status.oldVersions()), status.oldVersions()))));
+    }
+
+    private static boolean hasNoOldState(OldVersions versions) {
+        return versions.isComplete()
+                && versions.found().stream()
+                        .noneMatch(use -> use.place() == Place.SNAPSHOT || use.place() == Place.DISK_STORE);
     }
 
     private void updateTo(Release release) {

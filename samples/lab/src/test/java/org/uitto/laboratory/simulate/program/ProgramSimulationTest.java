@@ -74,6 +74,13 @@ class ProgramSimulationTest {
         assertTrue(run(50_001_723, 50_001_723).contains("OPERATION: RESTORE"));
     }
 
+    /** A node with the disk store takes a snapshot without a new field. After its update it must take part in a split. */
+    @Tag("thorough")
+    @Test
+    void anUpdatedNodeReplacesItsIncompleteSnapshot() {
+        assertTrue(run(50_002_321, 50_002_321).containsAll(Set.of("OPERATION: UPDATE", "OPERATION: SPLIT")));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

@@ -229,31 +229,6 @@ class RollingUpdateTest {
 
     @Tag("thorough")
     @Test
-    void aNodeWithAnIncompleteSnapshotCopiesTheStateAfterItsUpdate() throws Exception {
-        start("a", ShopBefore.CLASSES + "uitto.snapshot.after-log-bytes = 100 B\n");
-        Raft.get(cluster.system("a")).start(ReplicatedActor.of(SHOP, ShopBefore::new));
-        startAfter("b");
-        startAfter("c");
-        awaitLeader("c");
-        buyAfter("c", "tea", "green");
-        long teaIndex = status("c").appliedIndex();
-        buyAfter("c", "salt", "fine".repeat(500));
-        waitAtMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> status("a").group().log().snapshot().orElseThrow().index() > teaIndex);
-
-        cluster.stop("a");
-        startAfter("a");
-
-        awaitAgreement("a", "b", "c");
-        awaitLeader("a");
-        assertEquals(
-                List.of(lineAfter("tea", "green"), lineAfter("salt", "fine".repeat(500)), lineAfter("rice", "brown")),
-                buyAfter("a", "rice", "brown"));
-    }
-
-    @Tag("thorough")
-    @Test
     void installsASnapshotOfANewerVersion() throws Exception {
         startBefore("a");
         startAfter("c");

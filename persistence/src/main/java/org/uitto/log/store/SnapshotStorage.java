@@ -98,8 +98,17 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
         }
     }
 
-    /** Fetches a snapshot from {@code source}. The reply, if any, is {@link Fetched}. */
-    public record Fetch(SnapshotInfo info, NodeId source) implements Request {}
+    /**
+     * Fetches a snapshot from {@code source}. The reply, if any, is {@link Fetched}.
+     *
+     * @param isFromLeader whether log replication needs it. Only such a request replaces a transfer that makes progress
+     */
+    public record Fetch(SnapshotInfo info, NodeId source, boolean isFromLeader) implements Request {
+        /** Creates a request for the leader's snapshot. */
+        public Fetch(SnapshotInfo info, NodeId source) {
+            this(info, source, true);
+        }
+    }
 
     /** Loads the current snapshot. The reply is {@link Loaded} or {@link Unreadable}. */
     public record Load(StoredSnapshot snapshot) implements Request {}

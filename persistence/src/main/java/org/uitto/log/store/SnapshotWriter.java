@@ -125,7 +125,7 @@ final class SnapshotWriter {
      * Returns whether the current fetch should be aborted, because its source is no longer the leader or has timed out.
      */
     private boolean shouldAbort(Fetching current, Fetch offer) {
-        return !offer.source().equals(current.source)
+        return (offer.isFromLeader() && !offer.source().equals(current.source))
                 || setup.clock().getAsLong() - lastChunkAtNanos > SOURCE_TIMEOUT_NANOS;
     }
 

@@ -279,6 +279,16 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     }
 
     @Test
+    void aPeersOfferDoesNotAbortATransferThatMakesProgress() {
+        nodes.keep("a", 7, STATE);
+        nodes.keep("b", 9, STATE);
+        nodes.tell("c", new Fetch(INFO, node("a"), false));
+        nodes.tell("c", new Fetch(info(9, STATE), node("b"), false));
+
+        assertFetched(nodes.run(Fetched.class));
+    }
+
+    @Test
     void aChunkThatIsTooLongFillsTheSnapshotAndNoMore() {
         fetch("a");
         nextRequest("a");

@@ -110,7 +110,7 @@ final class SnapshotCoordinator {
 
         replacements.add(request.snapshot());
         setup.folders().distrustLocalFiles();
-        tell(new SnapshotStorage.Fetch(request.snapshot(), request.source()));
+        tell(new SnapshotStorage.Fetch(request.snapshot(), request.source(), false));
     }
 
     boolean isStateReplacement(StoredSnapshot snapshot) {

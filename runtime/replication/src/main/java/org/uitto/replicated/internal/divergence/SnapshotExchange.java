@@ -1,6 +1,8 @@
 package org.uitto.replicated.internal.divergence;
 
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +26,14 @@ public final class SnapshotExchange implements StateComparisonMessage.SnapshotHa
     private final Snapshotter snapshots;
     private final ActorRef<SnapshotOutcome> ignoreRef;
     private final Consumer<RaftInput> raft;
+    private final Set<Identity> unusable = new HashSet<>();
     private boolean acceptsOffers;
 
     /** The pending request of another replica for a snapshot. */
     private @Nullable SnapshotRequest pendingRequest;
+
+    /** Tells the snapshots of different replicas apart, as far as a replica knows its own. */
+    private record Identity(long index, long lengthBytes) {}
 
     public SnapshotExchange(
             NodeId self,
@@ -53,10 +59,17 @@ public final class SnapshotExchange implements StateComparisonMessage.SnapshotHa
         acceptsOffers = false;
     }
 
+    /** Ignores further offers of a snapshot that has turned out to be incomplete. Earlier ones are not requested again. */
+    public void exclude(long index, long lengthBytes) {
+        unusable.removeIf(snapshot -> snapshot.index() < index);
+        unusable.add(new Identity(index, lengthBytes));
+    }
+
     @Override
     public void onSnapshotOffer(SnapshotOffer offer) {
-        if (acceptsOffers) {
-            raft.accept(new ReplaceState(offer.snapshot(), offer.source()));
+        SnapshotInfo offered = offer.snapshot();
+        if (acceptsOffers && !unusable.contains(new Identity(offered.position().index(), offered.lengthBytes()))) {
+            raft.accept(new ReplaceState(offered, offer.source()));
         }
     }
 

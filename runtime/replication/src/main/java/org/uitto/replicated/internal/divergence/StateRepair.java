@@ -256,9 +256,10 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         } else {
             context.getLog()
                     .warn(
-                            "The state of {} on node {} was replaced by the majority's at index {}",
+                            "The state of {} on node {} was replaced by {} at index {}",
                             check.group(),
                             self,
+                            wasReplaced ? "the majority's" : "a peer's",
                             index);
         }
     }

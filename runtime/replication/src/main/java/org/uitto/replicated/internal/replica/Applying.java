@@ -99,7 +99,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                     GroupMemoryLimit.isOutOfMemory(cause) ? cause : ApplicationExceptionPolicy.contain(cause));
         }
         if (replica.applied.skipped().needsOtherSnapshot()) {
-            return onIncompleteSnapshot(restored.index());
+            return onIncompleteSnapshot(restored);
         } else if (replica.repair.isLost()) {
             replica.repair.onReplaced(Math.max(restored.index(), replica.highestIndex), false);
         }
@@ -110,16 +110,17 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         return this;
     }
 
-    /** If a peer has sent the snapshot, a later one is requested, so that the peer does not send the same one again. */
-    private Behavior<ReplicaInput> onIncompleteSnapshot(long index) {
-        long minIndex = replica.repair.isLost() ? index + 1 : index;
+    private Behavior<ReplicaInput> onIncompleteSnapshot(SnapshotRestored restored) {
         String reason = "The snapshot of this replica lacks " + replica.applied.skipped()
                 + ", because older classes of the application have written it. The replica serves nothing until it has copied"
-                + " the state of an updated peer. If no peer has the complete state, restore a backup.";
+                + " the state of an updated peer. If no peer has the complete state, those values are lost: run the older classes"
+                + " with @Removed for these fields, take a snapshot on each node, and update again.";
         getContext().getLog().warn(reason);
+        replica.applied.passToStore(); // The store closes only a state that it has been given.
         replica.applied.discard();
         replica.repair.onLost(reason);
-        return AwaitingState.afterLoss(replica, minIndex);
+        replica.exchange.exclude(restored.index(), restored.bytes().lengthBytes());
+        return AwaitingState.afterLoss(replica, restored.index());
     }
 
     private Behavior<ReplicaInput> onRestoreFailed(SnapshotRestored restored, Throwable cause) {
@@ -163,6 +164,9 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         LogPosition last = restored.position();
         try {
             replica.notices.restore(restored);
+            if (replica.applied.skipped().needsOtherSnapshot()) {
+                return onIncompleteSnapshot(restored);
+            }
             for (EntryBatch batch : replaced.following()) {
                 replica.applied.apply(batch, null);
                 last = batch.last();

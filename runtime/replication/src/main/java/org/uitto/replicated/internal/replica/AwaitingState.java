@@ -46,7 +46,7 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
     private int checkCount;
     private boolean hasFailedToInherit;
 
-    /** The lowest index of a snapshot that can replace the unusable one that Raft has. */
+    /** The index of a snapshot that Raft has, but that cannot be used. */
     private long lostSnapshotIndex;
 
     AwaitingState(ReplicaContext<Command, Event, State> replica) {

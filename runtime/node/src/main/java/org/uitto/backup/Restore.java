@@ -115,9 +115,11 @@ public final class Restore {
     @InternalApi
     public static void through(ActorSystem<?> system, Config node, BackupChain backup, Supplier<StoreFiles> files)
             throws IOException {
-
+        // A snapshot of several parts would block the simulation's only thread until the storage has taken the first.
+        Config onePart =
+                ConfigFactory.parseString("uitto.snapshot.part-bytes = 64 MiB").withFallback(node);
         Set<String> all = node.getObject("uitto.members").keySet();
-        new Restore(node, backup, new RestoreChoice(Map.of(RestoreChoice.ALL, all), OptionalInt.empty()))
+        new Restore(onePart, backup, new RestoreChoice(Map.of(RestoreChoice.ALL, all), OptionalInt.empty()))
                 .write(system, files);
     }
 

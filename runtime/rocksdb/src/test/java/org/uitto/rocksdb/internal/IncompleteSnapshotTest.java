@@ -148,7 +148,7 @@ class IncompleteSnapshotTest {
             try (Stream<Path> paths = Files.walk(folder.resolve("a"))) {
                 assertEquals(
                         1,
-                        paths.filter(path -> path.getParent().endsWith("working-copies"))
+                        paths.filter(path -> path.resolve("..").normalize().endsWith("working-copies"))
                                 .count());
             }
         });

@@ -81,6 +81,13 @@ class ProgramSimulationTest {
         assertTrue(run(50_002_321, 50_002_321).containsAll(Set.of("OPERATION: UPDATE", "OPERATION: SPLIT")));
     }
 
+    @Tag("thorough")
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aRestoreOfALargeSnapshotDoesNotBlockTheSimulation() {
+        assertTrue(run(61_000_878, 61_000_878).containsAll(Set.of("OPERATION: RESTORE", "PROGRAM: LARGE_VALUES")));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

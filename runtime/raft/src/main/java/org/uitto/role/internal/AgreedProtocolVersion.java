@@ -3,6 +3,7 @@ package org.uitto.role.internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.uitto.core.RoleState;
+import org.uitto.core.RoleState.Newcomer;
 import org.uitto.core.Transition;
 import org.uitto.log.Configuration;
 import org.uitto.log.ProtocolVersion;
@@ -26,6 +27,7 @@ public final class AgreedProtocolVersion implements RoleObserver {
     private final Runnable restart;
 
     private volatile int agreed = ProtocolVersion.FIRST;
+    private volatile boolean isKnown;
 
     /** The index of the last configuration that was examined; used by the Raft actor only. */
     private long seenIndex = -1;
@@ -44,6 +46,11 @@ public final class AgreedProtocolVersion implements RoleObserver {
     /** Returns the agreed version. */
     public int get() {
         return agreed;
+    }
+
+    /** Returns false while this node joins the group, because the agreement may be in entries that it has not received yet. */
+    public boolean isKnown() {
+        return isKnown;
     }
 
     /** Returns whether the group has agreed on {@code version} or a later one. */
@@ -71,6 +78,7 @@ public final class AgreedProtocolVersion implements RoleObserver {
     @Override
     public void onStarted(RoleState initial, LogView log) {
         log.configurations().mapToInt(Configuration::version).max().ifPresent(this::advanceTo);
+        isKnown = log.configurationIndex() > 0 && !(initial instanceof Newcomer);
     }
 
     @Override
@@ -94,6 +102,9 @@ public final class AgreedProtocolVersion implements RoleObserver {
         if (index != seenIndex && index <= transition.next().commitIndex()) { // Rare; this runs for each message.
             seenIndex = index;
             log.configurationAt(index).map(Configuration::version).ifPresent(this::advanceTo);
+        }
+        if (!isKnown && index > 0 && index == seenIndex && !(transition.next() instanceof Newcomer)) {
+            isKnown = true;
         }
     }
 

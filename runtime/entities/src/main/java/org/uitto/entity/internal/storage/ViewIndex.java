@@ -227,7 +227,9 @@ public final class ViewIndex {
     }
 
     private CompletionStage<?> query(ViewState view, SliceRange slices, ViewRequest<?> request) {
-        if (!context.hasFifthVersion()) {
+        if (!context.hasFifthVersion() && !setup.isVersionKnown().getAsBoolean()) {
+            return completedFuture(refusal(ErrorCode.VIEW_BUILDING, view.view + " waits until its replica has joined"));
+        } else if (!context.hasFifthVersion()) {
             // A replica without a state may not have received the group's version yet.
             ErrorCode code = committed.range() == null ? ErrorCode.VIEW_UNAVAILABLE : ErrorCode.VIEW_NEEDS_UPGRADE;
             return completedFuture(refusal(code, view.view + " " + NEEDS_UPGRADE));
@@ -324,7 +326,9 @@ public final class ViewIndex {
                 running != null && view.isReady ? 100 : Math.max(0, Math.min(99, percent)),
                 running == null
                         ? Optional.of(NEEDS_UPGRADE)
-                                .filter(text -> committed.range() != null && !context.hasFifthVersion())
+                                .filter(text -> committed.range() != null
+                                        && setup.isVersionKnown().getAsBoolean()
+                                        && !context.hasFifthVersion())
                         : Optional.ofNullable(view.failure)
                                 .or(() -> running.shortage().filter(text -> !view.isReady))
                                 .or(view::difference));

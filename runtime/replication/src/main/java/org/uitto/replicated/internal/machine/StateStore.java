@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
@@ -25,6 +26,7 @@ public interface StateStore<State> {
      * @param onFailure called by such a task
      * @param roomCheck throws if the heap is exhausted; for any thread
      * @param requestSnapshot starts a snapshot as soon as one is possible
+     * @param isVersionKnown whether the replica has received the group's protocol version
      */
     record Setup(
             String group,
@@ -32,7 +34,8 @@ public interface StateStore<State> {
             Executor replica,
             Consumer<StoreException> onFailure,
             Runnable roomCheck,
-            Runnable requestSnapshot) {}
+            Runnable requestSnapshot,
+            BooleanSupplier isVersionKnown) {}
 
     /** The value of a snapshot, and the files in its folder. It has none if the value is the whole state.
      *

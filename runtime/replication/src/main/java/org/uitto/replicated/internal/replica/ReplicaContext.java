@@ -119,7 +119,8 @@ final class ReplicaContext<Command, Event, State> {
                                 this::execute,
                                 failure -> storeFailure = failure,
                                 memory::requireRoom,
-                                this::requestSnapshot)),
+                                this::requestSnapshot,
+                                setup.version()::isKnown)),
                 new GroupMessages.Setup(peers.group(), self, setup.proxies()));
 
         setup.folders().onCorruption(failure -> execute(() -> storeFailure = failure));

@@ -88,6 +88,13 @@ class ProgramSimulationTest {
         assertTrue(run(61_000_878, 61_000_878).containsAll(Set.of("OPERATION: RESTORE", "PROGRAM: LARGE_VALUES")));
     }
 
+    /** The log of a restored group has its protocol version only after the entries of the backup. */
+    @Tag("thorough")
+    @Test
+    void aJoiningReplicaDoesNotAskForAnUpgrade() {
+        assertTrue(run(62_000_715, 62_000_715).containsAll(Set.of("OPERATION: RESTORE", "PROGRAM: VIEWS")));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

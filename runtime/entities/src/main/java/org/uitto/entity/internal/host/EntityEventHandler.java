@@ -136,7 +136,12 @@ final class EntityEventHandler<Command> {
         }
         String id = event.entityId();
         int slice = key.sliceOf(id);
-        EntityRecord record = entities.findOwned(key, id);
+        entities.requireOwned(key, slice, id);
+        if (DurableMailbox.isChangedBy(event)) {
+            // The entity may not be loaded: the erasure of a sender removes its messages from any stash.
+            return entities.withMailboxAfter(event);
+        }
+        EntityRecord record = entities.find(slice, id);
         if (event instanceof Imported imported) { // The preceding events were imported, not the entity's own.
             return entities.withImport(
                     slice,
@@ -144,8 +149,6 @@ final class EntityEventHandler<Command> {
                     imported.upTo() == 0 ? null : new ImportOffset(imported.source(), imported.upTo(), false));
         } else if (event instanceof Deleted) {
             return without(entities, slice, id, record).withOwnEvent(slice, id).withMailboxAfter(event);
-        } else if (DurableMailbox.isChangedBy(event)) {
-            return entities.withMailboxAfter(event);
         } else if (RebuiltState.isIn(event)) {
             EntityRecord rebuilt = RebuiltState.recordOf((Happened) event, codec, versions);
             EntityTable others = without(entities, slice, id, record);

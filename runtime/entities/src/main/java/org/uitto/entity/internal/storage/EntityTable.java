@@ -349,6 +349,12 @@ public final class EntityTable extends Entities implements StoredValues {
      */
     public @Nullable EntityRecord findOwned(EntityTypeKey<?> key, String id) {
         int slice = key.sliceOf(id);
+        requireOwned(key, slice, id);
+        return find(slice, id);
+    }
+
+    /** Throws like {@link #findOwned}, but does not read the entity. */
+    public void requireOwned(EntityTypeKey<?> key, int slice, String id) {
         SliceRange owned = range();
         if (owned != null && !owned.contains(slice)) {
             if (!owned.isInitial()) {
@@ -360,6 +366,5 @@ public final class EntityTable extends Entities implements StoredValues {
                             + ", which hosts only " + owned + " (the type has " + owned.groups()
                             + " groups). Use ClusterSharding.entityRefFor, which routes to the right group.");
         }
-        return find(slice, id);
     }
 }

@@ -95,6 +95,13 @@ class ProgramSimulationTest {
         assertTrue(run(62_000_715, 62_000_715).containsAll(Set.of("OPERATION: RESTORE", "PROGRAM: VIEWS")));
     }
 
+    /** The simulated disk store fails a run if a replica reads an entity that it has not loaded. */
+    @Tag("thorough")
+    @Test
+    void anErasureRemovesAStashedMessageWithoutReadingItsReceiver() {
+        assertTrue(run(63_018_251, 63_018_251).containsAll(Set.of("OPERATION: ERASE", "PROGRAM: DISK_STORE")));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

@@ -90,6 +90,7 @@ final class SnapshotWriter {
 
     void save(Save save) {
         files.cancelFetchUpTo(save.position().index()); // Log replication was faster.
+        abortStalledFetch();
 
         String busy = busyReason();
         if (busy.isEmpty()) {
@@ -125,11 +126,22 @@ final class SnapshotWriter {
      * Returns whether the current fetch should be aborted, because its source is no longer the leader or has timed out.
      */
     private boolean shouldAbort(Fetching current, Fetch offer) {
-        return (offer.isFromLeader() && !offer.source().equals(current.source))
-                || setup.clock().getAsLong() - lastChunkAtNanos > SOURCE_TIMEOUT_NANOS;
+        return (offer.isFromLeader() && !offer.source().equals(current.source)) || hasSourceTimedOut();
+    }
+
+    private boolean hasSourceTimedOut() {
+        return setup.clock().getAsLong() - lastChunkAtNanos > SOURCE_TIMEOUT_NANOS;
+    }
+
+    /** No other offer ends such a fetch once the log has caught up. If the snapshot is still needed, it is offered again. */
+    private void abortStalledFetch() {
+        if (task instanceof Fetching && !isWriting && hasSourceTimedOut()) {
+            clearTask();
+        }
     }
 
     void clearSpare(ClearSpare request) {
+        abortStalledFetch();
         boolean isCurrent = slots.inUse()
                 .filter(current -> current.position().index() >= request.minIndex())
                 .isPresent();

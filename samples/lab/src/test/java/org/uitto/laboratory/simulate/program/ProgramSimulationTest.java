@@ -102,6 +102,13 @@ class ProgramSimulationTest {
         assertTrue(run(63_018_251, 63_018_251).containsAll(Set.of("OPERATION: ERASE", "PROGRAM: DISK_STORE")));
     }
 
+    /** The source of a transfer restarts, and the follower catches up from the log of the next leader. */
+    @Tag("thorough")
+    @Test
+    void aStalledTransferDoesNotPreventSnapshots() {
+        assertTrue(run(63_044_934, 63_044_934).containsAll(Set.of("OPERATION: UPDATE", "PROGRAM: FAULTS")));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

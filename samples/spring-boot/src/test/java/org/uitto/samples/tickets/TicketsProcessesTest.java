@@ -68,7 +68,11 @@ class TicketsProcessesTest {
         new Thread(load).start();
 
         awaitBookings();
-        String leader = uitto("groups", "--json").replaceFirst("(?s).*\"entities-Show\",\"leader\":\"(\\w)\".*", "$1");
+        // The command fails while a group has no leader, or a busy node is slow to reply.
+        String groups = await().until(
+                        () -> Tickets.run(folder, variables, "uitto", "groups", "--json", "--timeout", "60"),
+                        result -> result.startsWith("0 "));
+        String leader = groups.replaceFirst("(?s).*\"entities-Show\",\"leader\":\"(\\w)\".*", "$1");
         process(leader).destroyForcibly().waitFor();
         awaitBookings();
         startAndAwait(leader);

@@ -68,7 +68,8 @@ final class SnapshotWriter {
     /** Whether a reply from the store is outstanding, even for an aborted task. */
     private boolean isWriting;
 
-    private long lastChunkAtNanos;
+    /** When the last chunk arrived or the last write ended: the source is not asked while this node's disk is busy. */
+    private long waitingSinceNanos;
 
     /** The request for which the store is clearing the spare slot. */
     private @Nullable ClearSpare clearing;
@@ -116,7 +117,7 @@ final class SnapshotWriter {
             }
         }
         if (busyReason().isEmpty()) {
-            lastChunkAtNanos = setup.clock().getAsLong();
+            waitingSinceNanos = setup.clock().getAsLong();
             StoredSnapshot target = new StoredSnapshot(fetch.info(), slots.spareSlot(), setup.partBytes());
             start(new Fetching(target, fetch.source(), setup.bufferBytes()));
         }
@@ -130,7 +131,7 @@ final class SnapshotWriter {
     }
 
     private boolean hasSourceTimedOut() {
-        return setup.clock().getAsLong() - lastChunkAtNanos > SOURCE_TIMEOUT_NANOS;
+        return setup.clock().getAsLong() - waitingSinceNanos > SOURCE_TIMEOUT_NANOS;
     }
 
     /** No other offer ends such a fetch once the log has caught up. If the snapshot is still needed, it is offered again. */
@@ -179,6 +180,7 @@ final class SnapshotWriter {
     /** Handles the store's confirmation that it has cleared the slot or stored a part. */
     void onWritten() {
         isWriting = false;
+        waitingSinceNanos = setup.clock().getAsLong();
         if (clearing != null) {
             files.purge(clearing.minIndex(), clearing.done());
             clearing = null;
@@ -306,7 +308,7 @@ final class SnapshotWriter {
         }
         if (!chunk.bytes().isEmpty()) {
             current.add(chunk.bytes());
-            lastChunkAtNanos = setup.clock().getAsLong();
+            waitingSinceNanos = setup.clock().getAsLong();
             proceed();
         } else if (chunk.from().equals(current.source)) {
             log().info(

@@ -1,8 +1,10 @@
 package org.uitto.log.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.log.store.SnapshotNodes.CHUNK_BYTES;
 import static org.uitto.log.store.SnapshotNodes.PART_BYTES;
@@ -15,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +34,7 @@ import org.uitto.log.store.SnapshotNodes.Sent;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
+import org.uitto.log.store.SnapshotStorage.ClearSpare;
 import org.uitto.log.store.SnapshotStorage.Discard;
 import org.uitto.log.store.SnapshotStorage.Fetch;
 import org.uitto.log.store.SnapshotStorage.Save;
@@ -171,6 +176,40 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
         nodes.tell("c", new Fetch(newer, node("a")));
 
         assertEquals(newer, nextRequest("a").info());
+    }
+
+    @Test
+    void theFollowersOwnSlowDiskDoesNotAbortATransfer() {
+        nodes.keep("a", 7, STATE);
+        script.hold(Kind.SAVE);
+        fetch("a");
+        nodes.takeChunks("a", PART_BYTES / CHUNK_BYTES + 1);
+        script.awaitHeld();
+        nodes.clockMoves(Duration.ofSeconds(4));
+        script.recover();
+        Sent request = nodes.next(Sent.class);
+
+        nodes.tell("c", new Save(SnapshotNodes.at(5), SnapshotNodes.GROUP, ByteString.fromArray(STATE)));
+
+        assertEquals(SnapshotNodes.at(5), nodes.next(NotSaved.class).position());
+        nodes.deliver(request);
+        assertFetched(nodes.run(Fetched.class));
+    }
+
+    @Test
+    void aPurgeAbortsOnlyAStalledTransfer() {
+        nodes.keep("c", 5, STATE);
+        fetch("a");
+        nextRequest("a");
+        CompletableFuture<Void> refused = new CompletableFuture<>();
+        nodes.tell("c", new ClearSpare(5, refused));
+        assertThrows(ExecutionException.class, refused::get);
+
+        nodes.clockMoves(Duration.ofSeconds(4));
+        CompletableFuture<Void> purged = new CompletableFuture<>();
+        nodes.tell("c", new ClearSpare(5, purged));
+
+        assertDoesNotThrow(() -> purged.get());
     }
 
     @Test

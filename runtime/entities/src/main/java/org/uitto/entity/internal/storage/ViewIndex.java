@@ -227,9 +227,10 @@ public final class ViewIndex {
     }
 
     private CompletionStage<?> query(ViewState view, SliceRange slices, ViewRequest<?> request) {
-        if (!context.hasFifthVersion() && !setup.isVersionKnown().getAsBoolean()) {
+        // The version advances on another thread. Only with a builder do the rows have all committed changes.
+        if (builder == null && (!setup.isVersionKnown().getAsBoolean() || context.hasFifthVersion())) {
             return completedFuture(refusal(ErrorCode.VIEW_BUILDING, view.view + " waits until its replica has joined"));
-        } else if (!context.hasFifthVersion()) {
+        } else if (builder == null) {
             // A replica without a state may not have received the group's version yet.
             ErrorCode code = committed.range() == null ? ErrorCode.VIEW_UNAVAILABLE : ErrorCode.VIEW_NEEDS_UPGRADE;
             return completedFuture(refusal(code, view.view + " " + NEEDS_UPGRADE));

@@ -35,7 +35,10 @@ import org.uitto.role.internal.RaftInput.StoredLog;
  * its completion is stored.
  */
 final class Purger extends AbstractBehavior<Purger.Input> {
-    /** The pause after a purge is at least this many times as long as its steps took. */
+    /**
+     * The pause after a purge is at least this many times as long as the faster of the last two purges took. The slower one
+     * may have waited for a stalled disk or a paused process, which says nothing about the cost of the next.
+     */
     private static final int PAUSE_FACTOR = 10;
 
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(200);
@@ -79,6 +82,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private boolean hasCorruptLog;
     private boolean isBusy = true;
     private long workNanos;
+    private long previousWorkNanos;
     private String activity = "";
     private CompletableFuture<SnapshotOutcome> snapshot = new CompletableFuture<>();
 
@@ -145,13 +149,14 @@ final class Purger extends AbstractBehavior<Purger.Input> {
         if (!isBusy && erasedIndex > targetIndex) {
             isBusy = true;
             activity = "waiting for further erasures (uitto.erasure.delay)";
-            Duration pause = Duration.ofNanos(PAUSE_FACTOR * workNanos);
+            Duration pause = Duration.ofNanos(PAUSE_FACTOR * Math.min(workNanos, previousWorkNanos));
             timers.startSingleTimer(Task.class, new Task(this::purge), pause.compareTo(delay) > 0 ? pause : delay);
         }
     }
 
     private void purge() {
         targetIndex = erasedIndex;
+        previousWorkNanos = workNanos;
         workNanos = 0;
         run(
                 List.of(

@@ -36,6 +36,16 @@ class SplitSimulationTest {
         assertTrue(rebuiltCount(15, 15) > 0); // It found a rebuild that waited for an outdated replica.
     }
 
+    @Tag("thorough")
+    @Test
+    void aPurgeOnAStalledDiskDoesNotPostponeTheNext() {
+        Set<String> seen = ClusterSimulation.run(4, ClusterSimulation.Focus.REBUILDS)
+                .faults()
+                .keySet();
+
+        assertTrue(seen.containsAll(Set.of("CUTTING: ERASURE", "MOVED: STALLED_DISK", "CUT: ERASURE")), seen::toString);
+    }
+
     @Tag("long")
     @Test
     void rebuildsChangeNoStateInMoreSeeds() {

@@ -1,10 +1,15 @@
 package org.uitto.laboratory.bank;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
@@ -29,9 +34,8 @@ record AccountLoad(ActorSystem<?> client, int accountCount) {
         final LongAdder failures = new LongAdder();
         private final ClosedLoopLoadGenerator<Object, Object> generator;
 
-        private Running(Function<ActorRef<Object>, Account.Command> command) {
-            generator =
-                    new ClosedLoopLoadGenerator<>(client, () -> account(anyId()).ask(command, Run.TIMEOUT), this);
+        private Running(Supplier<CompletionStage<Object>> request) {
+            generator = new ClosedLoopLoadGenerator<>(client, request, this);
             generator.start(IN_FLIGHT);
         }
 
@@ -53,12 +57,30 @@ record AccountLoad(ActorSystem<?> client, int accountCount) {
     }
 
     Running deposits() {
-        return new Running(replyTo -> new Account.Deposit(1, replyTo.narrow()));
+        return new Running(() -> askAny(replyTo -> new Account.Deposit(1, replyTo.narrow())));
     }
 
     Running transfers() {
-        return new Running(
+        return new Running(this::transfer);
+    }
+
+    /** Starts transfers at random times, on average at most {@code perSecond} in a second. */
+    Running transfers(int perSecond) {
+        long maxPauseMicros = 2_000_000L * IN_FLIGHT / perSecond;
+        return new Running(() -> {
+            long pauseMicros = ThreadLocalRandom.current().nextLong(maxPauseMicros);
+            Executor later = CompletableFuture.delayedExecutor(pauseMicros, TimeUnit.MICROSECONDS, Runnable::run);
+            return CompletableFuture.supplyAsync(this::transfer, later).thenCompose(reply -> reply);
+        });
+    }
+
+    private CompletionStage<Object> transfer() {
+        return askAny(
                 replyTo -> new Account.Send(anyId(), ThreadLocalRandom.current().nextInt(1, 1_000), replyTo.narrow()));
+    }
+
+    private CompletionStage<Object> askAny(Function<ActorRef<Object>, Account.Command> command) {
+        return account(anyId()).ask(command, Run.TIMEOUT);
     }
 
     private String anyId() {

@@ -76,7 +76,8 @@ class TransfersUnderFaultsTest {
             AccountLoad accounts = new AccountLoad(run.startClient("uitto.proxy.give-up-after = 120 s"), ACCOUNTS);
             expected = accounts.open();
             run.cluster().start("d");
-            AccountLoad.Running transfers = accounts.transfers();
+            // A backup includes all events. Without a limit, the transfers during each one would lengthen the next.
+            AccountLoad.Running transfers = accounts.transfers(Math.max(100, TRANSFERS / 240));
             for (int round = 1; round <= BACKUPS; round++) {
                 long due = (long) TRANSFERS * round / BACKUPS;
                 run.await("the transfers have stalled", () -> transfers.replies.sum() >= due);

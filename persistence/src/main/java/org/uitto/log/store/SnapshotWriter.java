@@ -117,7 +117,6 @@ final class SnapshotWriter {
             }
         }
         if (busyReason().isEmpty()) {
-            waitingSinceNanos = setup.clock().getAsLong();
             StoredSnapshot target = new StoredSnapshot(fetch.info(), slots.spareSlot(), setup.partBytes());
             start(new Fetching(target, fetch.source(), setup.bufferBytes()));
         }
@@ -131,12 +130,12 @@ final class SnapshotWriter {
     }
 
     private boolean hasSourceTimedOut() {
-        return setup.clock().getAsLong() - waitingSinceNanos > SOURCE_TIMEOUT_NANOS;
+        return !isWriting && setup.clock().getAsLong() - waitingSinceNanos > SOURCE_TIMEOUT_NANOS;
     }
 
     /** No other offer ends such a fetch once the log has caught up. If the snapshot is still needed, it is offered again. */
     private void abortStalledFetch() {
-        if (task instanceof Fetching && !isWriting && hasSourceTimedOut()) {
+        if (task instanceof Fetching && hasSourceTimedOut()) {
             clearTask();
         }
     }

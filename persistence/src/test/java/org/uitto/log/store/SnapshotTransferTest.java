@@ -197,6 +197,21 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     }
 
     @Test
+    void aNewerOfferDuringASlowWriteDoesNotAbortATransfer() {
+        nodes.keep("a", 7, STATE);
+        script.hold(Kind.SAVE);
+        fetch("a");
+        nodes.takeChunks("a", PART_BYTES / CHUNK_BYTES + 1);
+        script.awaitHeld();
+        nodes.clockMoves(Duration.ofSeconds(4));
+
+        nodes.tell("c", new Fetch(info(9, STATE), node("a")));
+        script.recover();
+
+        assertFetched(nodes.run(Fetched.class));
+    }
+
+    @Test
     void aPurgeAbortsOnlyAStalledTransfer() {
         nodes.keep("c", 5, STATE);
         fetch("a");

@@ -54,6 +54,7 @@ class TransfersUnderFaultsTest {
     private static final int TRANSFERS = Integer.getInteger("uitto-bank.transfers", 100_000);
     private static final int BACKUPS = Integer.getInteger("uitto-bank.backups", 20);
     private static final int ACCOUNTS = Integer.getInteger("uitto-bank.accounts", 10_000);
+    private static final int LOAD_SECONDS = 240;
     private static final String SETTINGS =
             "uitto.entities { groups = 2, store = " + System.getProperty("uitto-bank.store", "heap") + " }";
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
@@ -77,7 +78,7 @@ class TransfersUnderFaultsTest {
             expected = accounts.open();
             run.cluster().start("d");
             // A backup includes all events. Without a limit, the transfers during each one would lengthen the next.
-            AccountLoad.Running transfers = accounts.transfers(Math.max(100, TRANSFERS / 240));
+            AccountLoad.Running transfers = accounts.transfers(Math.max(100, TRANSFERS / LOAD_SECONDS));
             for (int round = 1; round <= BACKUPS; round++) {
                 long due = (long) TRANSFERS * round / BACKUPS;
                 run.await("the transfers have stalled", () -> transfers.replies.sum() >= due);

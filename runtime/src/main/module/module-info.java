@@ -10,8 +10,10 @@ module org.uitto.runtime {
     requires transitive org.uitto.node;
     requires transitive org.uitto.entities;
 
-    // An automatic module cannot declare this itself.
+    // The automatic modules of Uitto and Pekko need these, and cannot declare that themselves.
     requires java.sql;
+    requires jdk.unsupported;
+    requires org.slf4j;
 
     // A production build may leave it out. If it is present, the application reads it, like every automatic module.
     requires static org.uitto.testkit;

@@ -16,7 +16,6 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.kryo.internal.schema.VersionListener;
-import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;

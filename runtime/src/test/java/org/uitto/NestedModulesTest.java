@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.uitto.internal.testing.NestedModules;
 
-/** The jars of the runtime work on a module path and in a merged jar, as one jar would. */
+/** What the jars of the runtime need to work on a module path and in a merged jar, as one jar would. */
 class NestedModulesTest {
     /** The module system refuses a package that is in two jars. */
     @Test

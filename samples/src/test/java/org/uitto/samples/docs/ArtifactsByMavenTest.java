@@ -1,6 +1,7 @@
 package org.uitto.samples.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
@@ -28,6 +29,24 @@ import org.uitto.tools.server.LoopbackPorts;
 class ArtifactsByMavenTest {
     private static final String CLASS_PATH = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
     private static final long REDIS_LIMIT_BYTES = 8_000_000;
+
+    private static final String WITHOUT_TEST_KIT = """
+            <exclusions>
+              <exclusion><groupId>org.uitto</groupId><artifactId>uitto-testkit</artifactId></exclusion>
+            </exclusions>
+            """;
+
+    /** Requires only the modules whose types the tutorial's code uses. */
+    private static final String MODULE_DESCRIPTOR = """
+            open module com.example {
+                requires org.uitto.runtime;
+                requires org.uitto.persistence;
+                requires pekko.actor;
+                requires pekko.actor.typed;
+                requires scala.library;
+                requires typesafe.config;
+            }
+            """;
 
     private static final String PROGRAM = """
             import static java.nio.charset.StandardCharsets.UTF_8;
@@ -134,6 +153,33 @@ class ArtifactsByMavenTest {
     @ValueSource(strings = {"uitto-server", "uitto-examples", "uitto-lab"})
     void leavesTheApplicationsConfigurationAlone(String artifact) throws Exception {
         check(artifact, dependencyOn(artifact), "", startOwnNode);
+    }
+
+    @Test
+    void theTutorialRunsAsAModuleWithoutTheTestKit() throws Exception {
+        MavenSandbox maven = Objects.requireNonNull(sandbox);
+        Path project = Files.createTempDirectory(folder, "module");
+        Tutorial tutorial = new Tutorial();
+        tutorial.writeTo(project);
+        Path pom = project.resolve("pom.xml");
+        String runtime = "<artifactId>uitto-runtime</artifactId>";
+        Files.writeString(pom, Files.readString(pom).replace(runtime, runtime + WITHOUT_TEST_KIT));
+        Files.writeString(project.resolve("src/main/java/module-info.java"), MODULE_DESCRIPTOR);
+
+        maven.run(project, "mvn -q compile " + CLASS_PATH + " -DincludeScope=runtime -Dmdep.outputFile=runtime.txt");
+
+        assertFalse(Files.readString(project.resolve("runtime.txt")).contains("uitto-testkit"));
+        Path output = project.resolve("node.out");
+        Process node = maven.start(
+                project,
+                output,
+                "exec java -XX:TieredStopAtLevel=1 " + tutorial.freePortOption()
+                        + " -p target/classes:$(cat runtime.txt) -m com.example/com.example.Node");
+        try {
+            assertEquals("The balance is 100", Tutorial.deposit(node, output, 100));
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
     }
 
     private static void checkEtcd(String artifact, String dependencies, String then) throws Exception {

@@ -178,14 +178,19 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
         assertEquals(newer, nextRequest("a").info());
     }
 
-    @Test
-    void theFollowersOwnSlowDiskDoesNotAbortATransfer() {
+    /** Starts a transfer, whose first write lasts until {@code script.recover()}. */
+    private void holdAWriteBeyondTheSourceTimeout() {
         nodes.keep("a", 7, STATE);
         script.hold(Kind.SAVE);
         fetch("a");
         nodes.takeChunks("a", PART_BYTES / CHUNK_BYTES + 1);
         script.awaitHeld();
         nodes.clockMoves(Duration.ofSeconds(4));
+    }
+
+    @Test
+    void theFollowersOwnSlowDiskDoesNotAbortATransfer() {
+        holdAWriteBeyondTheSourceTimeout();
         script.recover();
         Sent request = nodes.next(Sent.class);
 
@@ -198,12 +203,7 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
 
     @Test
     void aNewerOfferDuringASlowWriteDoesNotAbortATransfer() {
-        nodes.keep("a", 7, STATE);
-        script.hold(Kind.SAVE);
-        fetch("a");
-        nodes.takeChunks("a", PART_BYTES / CHUNK_BYTES + 1);
-        script.awaitHeld();
-        nodes.clockMoves(Duration.ofSeconds(4));
+        holdAWriteBeyondTheSourceTimeout();
 
         nodes.tell("c", new Fetch(info(9, STATE), node("a")));
         script.recover();

@@ -25,6 +25,8 @@ import org.uitto.access.Connections;
 import org.uitto.backup.internal.RepeatedAsk;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageResults;
+import org.uitto.internal.census.CensusTaker;
+import org.uitto.internal.census.NodeRequests;
 import org.uitto.internal.settings.AddressParser;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
@@ -45,7 +47,7 @@ import org.uitto.tls.internal.operator.OperatorLogins;
  * Sends status and admin requests to local and remote replicas and nodes. Remote actors are addressed by path, which
  * also reaches a node that has restarted; see {@code RemoteReplicas.selection}.
  */
-public final class AdminClient {
+public final class AdminClient implements NodeRequests {
     /** A query with no longer a timeout is sent only once. */
     public static final Duration MIN_RESEND_INTERVAL = Duration.ofSeconds(3);
 
@@ -76,6 +78,10 @@ public final class AdminClient {
 
     Remoting remoting() {
         return remoting;
+    }
+
+    public CensusTaker census() {
+        return new CensusTaker(system, this);
     }
 
     public OperatorLogins logins() {
@@ -162,7 +168,7 @@ public final class AdminClient {
                 : RepeatedAsk.ask(system, interval, () -> ask(to, reply, request, timeout));
     }
 
-    /** Requests the status of the replica of {@code group} at {@code contact}. */
+    @Override
     public CompletionStage<ReplicaStatus> status(GroupId group, String contact, boolean withDigest, Duration timeout) {
         CompletionStage<ReplicaStatus> plain = requestStatus(group, contact, false, timeout);
         return withDigest ? plain.thenCompose(isUp -> requestStatus(group, contact, true, timeout)) : plain;
@@ -224,7 +230,7 @@ public final class AdminClient {
                         "\"" + contact + "\" is not a valid address. " + AddressParser.hint(contact)));
     }
 
-    /** Lists groups of which the node at {@code contact} has data; see {@link ListStoredGroups}. */
+    @Override
     public CompletionStage<Groups> storedGroups(
             String contact, List<GroupId> named, boolean includesUnstarted, Duration timeout) {
         return query(
@@ -250,7 +256,7 @@ public final class AdminClient {
                 .thenApply(Groups::version);
     }
 
-    /** Returns all groups of the node at {@code contact} as one page. */
+    @Override
     public CompletionStage<Groups> directory(String contact, Duration timeout) {
         return groups(
                 settings.members().groupsPath(parseAddress(contact)), Optional.empty(), new ArrayList<>(), timeout);

@@ -1,0 +1,148 @@
+package org.uitto.internal.census;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.concurrent.internal.StageResults;
+import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.node.GroupDirectory.Groups;
+
+/**
+ * Takes a {@link Census}, with the requests that each node's protocol version permits. A missing reply is a finding, not a failure. Each
+ * timeout applies to one of a few rounds of requests. Thread-safe.
+ */
+public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
+    private static final Retry VERSION_RETRY = new Retry(Duration.ofMillis(100), Duration.ofSeconds(2));
+
+    /** Asks one node. */
+    public CompletionStage<NodeCensus> node(String address, CensusScope scope, Duration timeout) {
+        return take(List.of(address), scope, timeout).thenApply(census -> census.node(address));
+    }
+
+    /** Asks the nodes at {@code addresses}. */
+    public CompletionStage<Census> take(Collection<String> addresses, CensusScope scope, Duration timeout) {
+        return take(addresses, census -> List.of(), scope, timeout);
+    }
+
+    /** Asks the nodes at {@code addresses}, and the {@code further} ones, such as {@link Census#memberAddresses}. */
+    public CompletionStage<Census> take(
+            Collection<String> addresses,
+            Function<Census, Collection<String>> further,
+            CensusScope scope,
+            Duration timeout) {
+        return Census.collect(
+                        addresses,
+                        further,
+                        address -> directory(address, scope, timeout)
+                                .thenCompose(directory -> askReplicas(address, directory, scope, timeout)))
+                .thenCompose(census ->
+                        scope.readsJournals() ? askJournals(census, scope, timeout) : completedFuture(census));
+    }
+
+    /** A node that has started no group reads its version only when it is first asked. The request to its journal depends on that version. */
+    private CompletionStage<Groups> directory(String address, CensusScope scope, Duration timeout) {
+        Predicate<Groups> isFinal = directory -> !scope.readsJournals()
+                || !directory.groups().isEmpty()
+                || !directory.version().equals(OptionalInt.of(NodeCensus.NO_VERSION));
+        return requests.directory(address, timeout)
+                .thenCompose(first -> isFinal.test(first)
+                        ? completedFuture(first)
+                        : VERSION_RETRY.until(system, () -> requests.directory(address, timeout), isFinal));
+    }
+
+    /** A release before 0.4 reports its version only in the status of a replica, so the first one is asked whatever the scope. */
+    private CompletionStage<NodeCensus> askReplicas(
+            String address, Groups directory, CensusScope scope, Duration timeout) {
+        List<GroupId> started = directory.groups();
+        List<GroupId> asked = started.stream()
+                .filter(group -> scope.covers(group) || (directory.version().isEmpty() && group.equals(started.get(0))))
+                .toList();
+        return StageResults.successful(asked, group -> requests.status(group, address, false, timeout))
+                .thenApply(statuses -> {
+                    GroupCopy notAsked = GroupCopy.unknown(Uncertainty.NOT_ASKED);
+                    SortedMap<GroupId, GroupCopy> copies = new TreeMap<>();
+                    started.forEach(group -> copies.put(group, notAsked));
+                    asked.forEach(group -> copies.put(group, GroupCopy.unknown(Uncertainty.REPLICA_UNRESPONSIVE)));
+                    statuses.forEach((group, status) -> copies.put(group, GroupCopy.of(status)));
+                    int version = directory
+                            .version()
+                            .orElseGet(() -> statuses.values().stream()
+                                    .mapToInt(status ->
+                                            status.group().configuration().version())
+                                    .max()
+                                    .orElse(started.isEmpty() ? ProtocolVersion.FIRST : NodeCensus.NO_VERSION));
+                    return new NodeCensus(address, version, new TreeSet<>(started), copies, notAsked);
+                });
+    }
+
+    private CompletionStage<Census> askJournals(Census census, CensusScope scope, Duration timeout) {
+        CensusScope extended = scope.coversAllGroups() ? scope.naming(census.started()) : scope;
+        return StageResults.all(census.nodes().values().stream()
+                        .map(node -> askJournal(node, extended, timeout))
+                        .toList())
+                .thenApply(Census::of);
+    }
+
+    private CompletionStage<NodeCensus> askJournal(NodeCensus node, CensusScope scope, Duration timeout) {
+        if (!node.isResponsive()) {
+            return completedFuture(node);
+        } else if (Math.max(node.version(), scope.knownVersion()) < ProtocolVersion.FIFTH) {
+            return completedFuture(node.withOthers(GroupCopy.unknown(
+                    node.version() == NodeCensus.NO_VERSION ? Uncertainty.NODE_STARTING : Uncertainty.OLD_VERSION)));
+        }
+        List<GroupId> named = scope.named().stream()
+                .filter(group -> !node.started().contains(group))
+                .sorted()
+                .toList();
+        CompletionStage<NodeCensus> result =
+                scope.coversAllGroups() ? listJournal(node, timeout) : completedFuture(node);
+        for (int from = 0; from < named.size(); from += NodeRequests.MAX_GROUPS) {
+            List<GroupId> page =
+                    List.copyOf(named.subList(from, Math.min(named.size(), from + NodeRequests.MAX_GROUPS)));
+            result = result.thenCompose(known -> requests.storedGroups(node.address(), page, false, timeout)
+                    .thenApply(stored -> with(with(known, stored.groups(), GroupCopy.STORED), page, GroupCopy.ABSENT)));
+        }
+        return result.exceptionally(failure -> node.withOthers(GroupCopy.unknown(Uncertainty.JOURNAL_UNRESPONSIVE)));
+    }
+
+    /** The journal's list omits started groups. These are listed again afterwards, or a group that has started meanwhile would count as absent. */
+    private CompletionStage<NodeCensus> listJournal(NodeCensus node, Duration timeout) {
+        return requests.storedGroups(node.address(), List.of(), true, timeout)
+                .thenCompose(stored -> requests.directory(node.address(), timeout)
+                        .thenApply(directory -> {
+                            boolean isComplete =
+                                    !stored.more() && stored.groups().size() < NodeRequests.MAX_GROUPS;
+                            SortedSet<GroupId> started = new TreeSet<>(node.started());
+                            started.addAll(directory.groups());
+                            NodeCensus listed = new NodeCensus(
+                                    node.address(),
+                                    node.version(),
+                                    started,
+                                    node.copies(),
+                                    isComplete ? GroupCopy.ABSENT : GroupCopy.unknown(Uncertainty.JOURNAL_CANNOT_LIST));
+                            return with(
+                                    with(listed, started, GroupCopy.unknown(Uncertainty.NODE_STARTING)),
+                                    stored.groups(),
+                                    GroupCopy.STORED);
+                        }));
+    }
+
+    /** Adds a finding for those of {@code groups} that have none yet. */
+    private static NodeCensus with(NodeCensus node, Collection<GroupId> groups, GroupCopy finding) {
+        SortedMap<GroupId, GroupCopy> copies = new TreeMap<>(node.copies());
+        groups.forEach(group -> copies.putIfAbsent(group, finding));
+        return new NodeCensus(node.address(), node.version(), node.started(), copies, node.others());
+    }
+}

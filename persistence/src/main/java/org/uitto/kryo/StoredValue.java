@@ -148,7 +148,7 @@ public final class StoredValue {
             kept.addAll(namesIn(differences, codec));
             return null;
         }
-        rewritten.addAll(hidden == Change.ADDITION ? List.of(className(codec)) : differences.classNames());
+        rewritten.addAll(equals(of(current)) ? differences.classNames() : namesIn(differences, codec));
         return current;
     }
 

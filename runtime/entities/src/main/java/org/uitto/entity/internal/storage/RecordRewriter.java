@@ -110,12 +110,9 @@ final class RecordRewriter {
                 .toList();
     }
 
-    /** Returns a hash of all that determines how the records are read; empty if unknown. Without schemas, that may be any class. */
+    /** Returns a hash of all that determines how the records are read; empty if unknown. A constructor may call any class. */
     private Optional<Long> fingerprint() {
-        boolean isDescribed = codec.schemas().stream().map(ClassShapes::all).allMatch(kryo.versions()::isDescribed)
-                && kryo.classesWithApplicationSerializer().isEmpty();
-        return kryo.bindings()
-                .describeSetup(!isDescribed)
+        return kryo.bindings().describeSetup(true)
                 .map(setup -> kryo.versions().fingerprint(storedSchemas(), setup));
     }
 

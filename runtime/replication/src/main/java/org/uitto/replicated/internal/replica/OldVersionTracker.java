@@ -47,7 +47,8 @@ final class OldVersionTracker implements VersionObserver {
 
     private @Nullable StoredValueCheck running;
     private @Nullable StoredValueCheck finished;
-    private long restMillis;
+    private long restoredIndex;
+private long restMillis;
     private boolean isResting;
     private boolean isReadingEvents;
     private boolean hasStartedSnapshot;
@@ -69,12 +70,12 @@ final class OldVersionTracker implements VersionObserver {
     @Override
     public void onOtherStateVersion(String className, boolean isNewer) {
         hasStartedSnapshot |= isNewer; // One of this node might lack data.
-        replacedAtIndex.put(className, Math.max(applied.index(), snapshots.latestIndex() + 1));
+        replacedAtIndex.put(className, Math.max(applied.index(), Math.max(restoredIndex, snapshots.latestIndex()) + 1));
     }
 
     @Override
     public void onRestoring(long index) {
-        events.onRestored(index);
+        events.onRestored(index); restoredIndex = index;
         hasStartedSnapshot = false;
         running = null;
         finished = null;

@@ -51,6 +51,7 @@ public final class CommittedState<Event, State> {
     private final List<Event> pendingEvents = new ArrayList<>();
 
     private boolean isDiscarded;
+ private boolean isOpening;
 
     private Erasures erasures = Erasures.NONE;
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
@@ -106,9 +107,13 @@ public final class CommittedState<Event, State> {
             return StateStore.Versions.NONE;
         }
         StateStore.Versions versions = store.versions();
-        versions.differences().drainTo(reader.stateListener);
-        return versions;
-    }
+        if (!isOpening) {
+versions.differences().drainTo(reader.stateListener);
+}
+return versions; }
+
+/** Records that the store has started to open a snapshot. What it finds there concerns the state after the next restore. */
+public void onOpening() { isOpening = true; }
 
     public ValueCodec codec() {
         return codec;
@@ -431,7 +436,7 @@ public final class CommittedState<Event, State> {
     }
 
     private void restoreHeader(LogPosition position, SnapshotCodec.Opened snapshot) throws CodecException {
-        isDiscarded = false;
+        isDiscarded = false; isOpening = false;
         sessions = snapshot.sessions();
         EntryMetadata metadata = snapshot.metadata();
         metadata.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);

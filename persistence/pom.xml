@@ -108,6 +108,7 @@
             <include>org/uitto/kryo/Omission.java</include>
             <include>org/uitto/kryo/NotMigrated.java</include>
             <include>org/uitto/kryo/Removed.java</include>
+            <include>org/uitto/kryo/SchemaVersion.java</include>
             <include>org/uitto/kryo/package-info.java</include>
             <include>org/uitto/log/Configuration.java</include>
             <include>org/uitto/log/GroupId.java</include>

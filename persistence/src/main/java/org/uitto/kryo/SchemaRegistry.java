@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
@@ -119,11 +120,24 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
         Removed removed = type.getAnnotation(Removed.class);
         return local.computeIfAbsent(registered.id(), id -> {
             List<String> names = new ArrayList<>(removed == null ? List.of() : List.of(removed.value()));
+            names.addAll(versionMarkersOf(type));
             if (registered.isNamed()) {
                 names.add(registered.nameCheck());
             }
             return intern(new ClassSchema(id, form, parts, List.copyOf(names)));
         });
+    }
+
+    private static List<String> versionMarkersOf(Class<?> type) {
+        SchemaVersion declared = type.getAnnotation(SchemaVersion.class);
+        if (declared == null) {
+            return List.of();
+        } else if (declared.oldestReadable() < 1 || declared.oldestReadable() > declared.value()) {
+            throw new ConfigurationException("The @SchemaVersion of " + type.getName() + " has the value "
+                    + declared.value() + " and oldestReadable " + declared.oldestReadable()
+                    + ". Both must be at least 1, and oldestReadable at most the value.");
+        }
+        return ClassSchema.versionMarkers(declared.value(), declared.oldestReadable());
     }
 
     /** Returns the canonical instance that equals {@code schemas}, unless the intern table is full. */

@@ -191,7 +191,12 @@ public final class SerializerBindings {
         String text = settings;
         if (text == null) {
             Config config = system.settings().config();
-            text = Stream.of("pekko.actor.serializers", "pekko.actor.serialization-bindings", "pekko.serialization", "uitto.kryo.registrations", "uitto.kryo.former-ids")
+            text = Stream.of(
+                            "pekko.actor.serializers",
+                            "pekko.actor.serialization-bindings",
+                            "pekko.serialization",
+                            "uitto.kryo.registrations",
+                            "uitto.kryo.former-ids")
                     .filter(config::hasPath)
                     .map(path -> config.getValue(path).render(ConfigRenderOptions.concise()))
                     .collect(Collectors.joining("", "", String.valueOf(prefersBindings)));

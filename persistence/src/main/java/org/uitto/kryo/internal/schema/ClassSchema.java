@@ -12,11 +12,13 @@ import java.util.List;
  * @param id the id of the class
  * @param parts the fields in the order in which they are written; empty unless the form is {@link Form#RECORD} or
  *     {@link Form#FIELDS}
- * @param removed the names of former fields, see {@link Removed}; and last the {@link RegisteredType#nameCheck}, if there is one
+ * @param removed the names of former fields, see {@link Removed}; the {@link #versionMarkers}; and last the {@link RegisteredType#nameCheck}, if there is one
  */
 public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<String> removed) {
     private static final Form[] FORMS = Form.values();
     private static final int HAS_REMOVED = 0x10;
+    private static final String VERSION = "version ";
+    private static final String OLDEST_READABLE = "oldest ";
 
     /** The encoding of the objects. The order of the constants is part of the format. */
     public enum Form {
@@ -35,6 +37,29 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
     /** Returns whether the id is derived from a name of the class. */
     public boolean isNamed() {
         return RegisteredType.isInNamedRange(id) && removed.stream().anyMatch(name -> name.compareTo(" ") < 0);
+    }
+
+    /** Encodes declared versions as names that no field can have, which releases before 0.6 therefore ignore. */
+    public static List<String> versionMarkers(int version, int oldestReadable) {
+        return List.of(VERSION + version, OLDEST_READABLE + oldestReadable);
+    }
+
+    /** Returns the version that the class has declared; 1 by default. */
+    public int version() {
+        return numberAfter(VERSION);
+    }
+
+    /** Returns the oldest version that the class reads; 1 by default. */
+    public int oldestReadable() {
+        return numberAfter(OLDEST_READABLE);
+    }
+
+    private int numberAfter(String prefix) {
+        return removed.stream()
+                .filter(name -> name.startsWith(prefix))
+                .mapToInt(name -> Integer.parseInt(name.substring(prefix.length())))
+                .findFirst()
+                .orElse(1);
     }
 
     /** Returns whether both have the same fields, in any order and by any of their names. */

@@ -150,14 +150,29 @@ public final class ClassVersions {
         return own != null && own.removed().contains(field);
     }
 
-    /** Returns whether two schemas of an application's class differ in more than order and annotations. */
+    /** Returns whether two schemas of an application's class differ in their declared version, their form or their fields. */
     public static boolean isOtherVersion(ClassSchema own, ClassSchema written) {
         return own.id() >= RegisteredType.FIRST_USER_ID
                 && !(own.id() == written.id()
-                        && own.parts().size() == written.parts().size()
-                        && own.parts().stream()
-                                .allMatch(field -> written.parts().stream()
-                                        .anyMatch(other -> other.name().equals(field.name()))));
+                        && own.form() == written.form()
+                        && own.version() == written.version()
+                        && typesOf(own).equals(typesOf(written)));
+    }
+
+    private static Set<List<Object>> typesOf(ClassSchema schema) {
+        return schema.parts().stream()
+                .map(field -> List.<Object>of(field.name(), field.kind()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns why {@code type}, whose schema is {@code own}, declares that it cannot read {@code written}; empty if it does not. */
+    public static Optional<String> refusal(Class<?> type, ClassSchema own, ClassSchema written) {
+        return written.version() >= own.oldestReadable()
+                ? Optional.empty()
+                : Optional.of(
+                        "Version " + written.version() + " of " + type.getName()
+                                + " is stored, but its @SchemaVersion has oldestReadable = " + own.oldestReadable()
+                                + ". Run the release with the migration until \"uitto status\" shows no old version of the class.");
     }
 
     /** Describes the migration that a value with these schemas needs, if the classes of this node no longer have it. */

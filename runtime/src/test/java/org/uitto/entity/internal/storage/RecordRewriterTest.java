@@ -201,18 +201,18 @@ class RecordRewriterTest {
     }
 
     @Test
-@SuppressWarnings("NullAway") // The field is not used yet.
-void rewritesAfterAReleaseThatOnlyAddsAConstructor() throws Exception {
-Release added = kryo(Unfilled.class).writing(id -> new Unfilled(id, null));
-Release second = kryo(Second.class).opening(added);
+    @SuppressWarnings("NullAway") // The field is not used yet.
+    void rewritesAfterAReleaseThatOnlyAddsAConstructor() throws Exception {
+        Release added = kryo(Unfilled.class).writing(id -> new Unfilled(id, null));
+        Release second = kryo(Second.class).opening(added);
 
-second.finish();
+        second.finish();
 
-assertEquals(List.of(Second.class.getName()), second.differences.classNames());
-kryo(Third.class).openingSnapshotOf(second).assertStates(id -> new Third(id + " ct"));
-}
+        assertEquals(List.of(Second.class.getName()), second.differences.classNames());
+        kryo(Third.class).openingSnapshotOf(second).assertStates(id -> new Third(id + " ct"));
+    }
 
-@Test
+    @Test
     void aFieldThatIsRemovedWithoutMigrationIsSkipped() throws Exception {
         Release second = kryo(Second.class).opening(kryo(First.class).writing(First::new));
         second.rewriter.step();

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.schema.ClassSchema;
@@ -112,8 +111,7 @@ final class RecordRewriter {
 
     /** Returns a hash of all that determines how the records are read; empty if unknown. A constructor may call any class. */
     private Optional<Long> fingerprint() {
-        return kryo.bindings().describeSetup(true)
-                .map(setup -> kryo.versions().fingerprint(storedSchemas(), setup));
+        return kryo.bindings().describeSetup(true).map(setup -> kryo.versions().fingerprint(storedSchemas(), setup));
     }
 
     /** Starts another pass, because the records that were kept may have changed since. */

@@ -120,7 +120,8 @@ final class NoticeQueue<State> {
         if (opened == null && !replica.setup.isStateless().getAsBoolean()) {
             opened = OpenedSnapshot.open(
                     restored.bytes(), replica.codec, store, replica.setup.folders(), replica.memory::requireRoom);
-            if (opened != null) { replica.applied.onOpening();
+            if (opened != null) {
+                replica.applied.onOpening();
                 if (notices.peek() instanceof StateReplaced && replica.applied.isComparable()) {
                     opened = opened.thenCombine(replacement.start(), (snapshot, sampled) -> snapshot);
                 }

@@ -48,7 +48,7 @@ final class OldVersionTracker implements VersionObserver {
     private @Nullable StoredValueCheck running;
     private @Nullable StoredValueCheck finished;
     private long restoredIndex;
-private long restMillis;
+    private long restMillis;
     private boolean isResting;
     private boolean isReadingEvents;
     private boolean hasStartedSnapshot;
@@ -75,7 +75,8 @@ private long restMillis;
 
     @Override
     public void onRestoring(long index) {
-        events.onRestored(index); restoredIndex = index;
+        events.onRestored(index);
+        restoredIndex = index;
         hasStartedSnapshot = false;
         running = null;
         finished = null;

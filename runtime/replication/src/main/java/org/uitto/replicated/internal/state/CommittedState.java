@@ -51,7 +51,7 @@ public final class CommittedState<Event, State> {
     private final List<Event> pendingEvents = new ArrayList<>();
 
     private boolean isDiscarded;
- private boolean isOpening;
+    private boolean isOpening;
 
     private Erasures erasures = Erasures.NONE;
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
@@ -108,12 +108,15 @@ public final class CommittedState<Event, State> {
         }
         StateStore.Versions versions = store.versions();
         if (!isOpening) {
-versions.differences().drainTo(reader.stateListener);
-}
-return versions; }
+            versions.differences().drainTo(reader.stateListener);
+        }
+        return versions;
+    }
 
-/** Records that the store has started to open a snapshot. What it finds there concerns the state after the next restore. */
-public void onOpening() { isOpening = true; }
+    /** Records that the store has started to open a snapshot. What it finds there concerns the state after the next restore. */
+    public void onOpening() {
+        isOpening = true;
+    }
 
     public ValueCodec codec() {
         return codec;
@@ -436,7 +439,8 @@ public void onOpening() { isOpening = true; }
     }
 
     private void restoreHeader(LogPosition position, SnapshotCodec.Opened snapshot) throws CodecException {
-        isDiscarded = false; isOpening = false;
+        isDiscarded = false;
+        isOpening = false;
         sessions = snapshot.sessions();
         EntryMetadata metadata = snapshot.metadata();
         metadata.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);

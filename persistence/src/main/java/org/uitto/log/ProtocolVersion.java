@@ -24,8 +24,11 @@ public final class ProtocolVersion {
     /** Uitto 0.5: idempotency fingerprints that survive class changes. */
     public static final int FIFTH = 5;
 
+    /** Uitto 0.6: checked releases of an application, and backups that store each event once. */
+    public static final int SIXTH = 6;
+
     /** The latest version that this node supports. */
-    public static final int PRESENT = FIFTH;
+    public static final int PRESENT = SIXTH;
 
     private ProtocolVersion() {}
 }

@@ -24,7 +24,7 @@ class ReleasedApiTest {
     private static final Pattern SAMPLE_TYPE = Pattern.compile("org\\.uitto\\.(samples|tools|laboratory).*\\.("
             + ("EmbeddedRedis EmbeddedEtcd SettingsRefused Account AppendLog BalanceView ClusterPage Counter Fault "
                             + "Guard KeyedStore KeyedStoreRegistrar LargeStore LargeStoreRegistrar LogFailure LogMessage LoopbackPorts "
-                            + "Main Nemesis Operate PageActions PeerClient PeerNode RedisRegistrar Schedule "
+                            + "Main Nemesis Operate OperatorCommand SameOriginFilter WebAddress PageActions PeerClient PeerNode RedisRegistrar Schedule "
                             + "Seats SlowJournal StoreRegistrar Teller Testbed TextEntity")
                     .replace(' ', '|')
             + ")(\\$.*)?");
@@ -81,10 +81,15 @@ class ReleasedApiTest {
     }
 
     @Test
+    void keepsTheApiOfTheFifthRelease() throws IOException {
+        assertCompatible(compare(ReleasedJar.pathOfFifth(), THIS_VERSION).incompatibilities());
+    }
+
+    @Test
     void addsNoPublicInternalApiTypeOutsideInternalPackages() throws IOException {
         assertEquals(
                 Set.of(),
-                compare(ReleasedJar.pathOfFourth(), THIS_VERSION).newInternalApiTypes(),
+                compare(ReleasedJar.pathOfFifth(), THIS_VERSION).newInternalApiTypes(),
                 "After a release these could never be removed: move them to an internal package");
     }
 }

@@ -29,6 +29,11 @@ public final class ReleasedJar {
         return path("uitto-released-0.4.jar", "ad899486");
     }
 
+    /** Returns the absolute path of the jar of version 0.5. */
+    public static String pathOfFifth() {
+        return path("uitto-released-0.5.jar", "aa323464");
+    }
+
     private static String path(String property, String commit) {
         String value = System.getProperty(property, "");
         Assumptions.assumeFalse(

@@ -81,6 +81,12 @@ class MixedVersionsTest {
         rollBackAndUpgrade(ReleasedJar.pathOfFourth(), true);
     }
 
+    @Tag("long")
+    @Test
+    void aClusterOfTheFifthReleaseCanBeRolledBackUntilUpgrade() throws Exception {
+        rollBackAndUpgrade(ReleasedJar.pathOfFifth(), true);
+    }
+
     private void rollBackAndUpgrade(String jar, boolean hasRunReleasedUpgrade) throws Exception {
         run(jar, mix -> {
             if (hasRunReleasedUpgrade) {

@@ -17,7 +17,7 @@
   <properties>
     <module.name>org.uitto.samples</module.name>
     <tests.at-once>2</tests.at-once>
-    <shade.skip>false</shade.skip>
+    <main.class>org.uitto.samples.Main</main.class>
     <!-- The profiles thorough and long start hundreds of nodes, and so first create a class data archive for them. -->
     <nodes.archive-phase>none</nodes.archive-phase>
     <nodes.archive-options/>
@@ -227,10 +227,8 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <skip>${shade.skip}</skip>
               <finalName>uitto-samples</finalName>
               <shadedArtifactAttached>false</shadedArtifactAttached>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <!-- The transport of the jetcd client, which comes with jetcd-grpc. The servers do not use it. -->
                 <excludes>
@@ -241,18 +239,7 @@
                   <exclude>io.netty:netty-*-quic</exclude>
                 </excludes>
               </artifactSet>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <exclude>module-info.class</exclude>
-                  </excludes>
-                </filter>
+              <filters combine.children="append">
                 <filter>
                   <!-- Three of the 15 native libraries, which have about 6 MB each. -->
                   <artifact>org.rocksdb:rocksdbjni</artifact>
@@ -264,28 +251,6 @@
                   </includes>
                 </filter>
               </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>reference.conf</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>version.conf</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <addHeader>false</addHeader>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>org.uitto.samples.Main</mainClass>
-                  <manifestEntries>
-                    <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
-                    <Implementation-Title>${project.name}</Implementation-Title>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
-                </transformer>
-              </transformers>
             </configuration>
           </execution>
         </executions>

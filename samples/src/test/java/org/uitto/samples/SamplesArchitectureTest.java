@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules for the packages and resources of all modules below {@code samples}. */
+/** Rules for the packages and resources of all modules in {@code uitto-samples.jar}, apart from the library. */
 @Tag("thorough")
 class SamplesArchitectureTest {
     private static final JavaClasses CLASSES = ArchConfiguration.withThreadLocalScope(configuration -> {
@@ -46,14 +46,14 @@ class SamplesArchitectureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"server", "cli", "redis", "etcd", "examples"})
+    @ValueSource(strings = {"../runtime/server", "../runtime/cli", "redis", "etcd", "examples"})
     void noProductDependsOnTheLaboratory(String module) throws Exception {
         assertFalse(Files.readString(Path.of(module, "pom.xml")).contains("uitto-lab"));
     }
 
     /** These files are merged with the application's own. Kryo ids and Pekko settings belong in a file that must be included. */
     @ParameterizedTest
-    @ValueSource(strings = {"server", "cli", "redis", "etcd", "examples", "lab"})
+    @ValueSource(strings = {"../runtime/server", "../runtime/cli", "redis", "etcd", "examples", "lab"})
     void noLibraryJarConfiguresTheApplication(String module) {
         Path resources = Path.of(module, "src/main/resources");
 

@@ -25,7 +25,7 @@ final class ConfigurationPage {
             # Configuration
 
             This page summarizes the library's settings with their defaults. Each heading links to the `reference.conf` that explains them in
-                full. The [web server](../../samples/server/src/main/resources/reference.conf), the
+                full. The [web server](../../runtime/server/src/main/resources/reference.conf), the
                 [etcd server](../../samples/etcd/src/main/resources/reference.conf) and the
                 [Redis server](../../samples/redis/src/main/resources/reference.conf) have their own. An invalid value fails the startup with an
                 error that names the file, the line and the valid values.

@@ -70,8 +70,8 @@ class PageLinksTest {
                 "persistence/src",
                 "runtime/src",
                 "samples/src",
-                "samples/server/src",
-                "samples/cli/src",
+                "runtime/server/src",
+                "runtime/cli/src",
                 "samples/redis/src",
                 "samples/etcd/src",
                 "samples/examples/src",
@@ -102,7 +102,7 @@ class PageLinksTest {
                 "samples/src/test",
                 "samples/lab",
                 "samples/redis",
-                "samples/server",
+                "runtime/server",
                 "samples/examples")) {
             try (Stream<Path> files = Files.list(TOP.resolve(folder))) {
                 files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);

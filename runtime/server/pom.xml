@@ -17,7 +17,7 @@
 
   <properties>
     <module.name>org.uitto.server</module.name>
-    <tests.logging>-Dlogback.configurationFile=../../runtime/src/test/resources/logback-test.xml</tests.logging>
+    <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 

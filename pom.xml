@@ -103,6 +103,8 @@
     <shade.skip>false</shade.skip>
     <!-- When the source and Javadoc jars are built; see the profiles release and library. -->
     <documentation.phase>none</documentation.phase>
+    <!-- When the jar of the test classes is built, for a module whose fixtures the modules above it use. -->
+    <tests.jar.phase>none</tests.jar.phase>
     <!-- A JVM option that names the Logback configuration, for modules whose tests have none. -->
     <tests.logging/>
     <!-- The folder for the output of each test class; see TestLog. If it is empty, the output goes to the console. -->
@@ -426,6 +428,25 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <phase>${tests.jar.phase}</phase>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves this jar even if the tests are not compiled. It is empty then. -->
+              <skip>false</skip>
+              <forceCreation>${maven.test.skip}</forceCreation>
+              <archive>
+                <manifestEntries>
+                  <Automatic-Module-Name>${module.name}.tests</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -16,12 +16,11 @@
 
   <properties>
     <module.name>org.uitto.runtime</module.name>
-    <!-- They wait for their nodes half of the time. -->
-    <tests.at-once>3</tests.at-once>
+    <tests.at-once>2</tests.at-once>
   </properties>
 
   <dependencies>
-    <!-- This jar holds the default settings, which name classes of several modules, and the module descriptor. -->
+    <!-- This jar holds only the module descriptor. -->
     <dependency>
       <groupId>org.uitto</groupId>
       <artifactId>uitto-core</artifactId>
@@ -106,18 +105,8 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-sdk-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -139,35 +128,26 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-projection-eventsourced_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.uitto</groupId>
       <artifactId>uitto-test-support</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Collections that states may hold without Uitto depending on them. -->
     <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-      <version>${guava.version}</version>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-replication</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.vavr</groupId>
-      <artifactId>vavr</artifactId>
-      <version>${vavr.version}</version>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-node</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- For the comparison with Pekko, and for imports and projections with a database. -->
+    <!-- For the comparison with Pekko, and for the settings in the manual. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_${scala.binary}</artifactId>
@@ -181,22 +161,6 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-projection-jdbc_${scala.binary}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-      <version>${protobuf.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -253,6 +217,13 @@
               <Multi-Release>true</Multi-Release>
             </manifestEntries>
           </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <configuration>
+          <includePom>true</includePom> <!-- An empty source jar would not be built. -->
         </configuration>
       </plugin>
       <plugin>
@@ -355,7 +326,6 @@
       <id>long</id>
       <properties>
         <tests.jit-level>4</tests.jit-level>
-        <tests.at-once>2</tests.at-once>
       </properties>
     </profile>
     <profile>

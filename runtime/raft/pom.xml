@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>org.uitto.raft</module.name>
+    <tests.at-once>2</tests.at-once>
+    <tests.jar.phase>package</tests.jar.phase>
     <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
     <!-- The Javadoc of uitto-runtime covers this module. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>org.uitto.replication</module.name>
+    <tests.at-once>2</tests.at-once>
+    <tests.jar.phase>package</tests.jar.phase>
     <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
     <!-- The Javadoc of uitto-runtime covers this module. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -41,6 +43,18 @@
       <groupId>org.uitto</groupId>
       <artifactId>uitto-test-support</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-raft</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

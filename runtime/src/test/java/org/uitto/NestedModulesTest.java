@@ -3,11 +3,13 @@ package org.uitto;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ class NestedModulesTest {
         assertEquals(List.of(), repeated(packages));
     }
 
-    /** A merged jar keeps only one file of each name, unless the application's build has a rule for it. */
+    /** A merged jar keeps only one file of each name, unless the application's build has a rule for it. Pekko requires one for {@code reference.conf}. */
     @Test
     void noResourceIsInTwoModules() throws IOException {
         List<String> resources = new ArrayList<>();
@@ -37,8 +39,21 @@ class NestedModulesTest {
             resources.addAll(filesIn(module, "resources"));
         }
 
-        assertTrue(resources.contains("reference.conf"));
-        assertEquals(List.of(), repeated(resources));
+        assertEquals(List.of("reference.conf"), repeated(resources));
+    }
+
+    /** The order of the files on a class path, or in a merged jar, is not defined. */
+    @Test
+    void noSettingHasDefaultsInTwoModules() {
+        List<String> settings = NestedModules.and("persistence").stream()
+                .map(module -> Path.of("..", module, "src/main/resources/reference.conf"))
+                .flatMap(file -> ConfigFactory.parseFile(file.toFile()).entrySet().stream())
+                .map(Map.Entry::getKey)
+                .filter(name -> !name.equals("pekko.library-extensions")) // Each module appends to it.
+                .toList();
+
+        assertTrue(settings.contains("uitto.entities.groups"));
+        assertEquals(List.of(), repeated(settings));
     }
 
     @Test

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.junit.ArchTest;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
 import java.io.File;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -149,8 +151,7 @@ class PublicApiRules {
     @ArchTest
     static void everyOtherPublicTypeIsMarkedAsInternal(JavaClasses all) throws Exception {
         Set<JavaClass> api = apiTypes(all);
-        String settings = Files.readString(Path.of("src/main/resources/reference.conf"))
-                + Files.readString(Path.of("../persistence/src/main/resources/reference.conf"));
+        String settings = ConfigFactory.parseResources("reference.conf").root().render(ConfigRenderOptions.concise());
 
         List<String> unmarked = all.stream()
                 .filter(type -> type.isTopLevelClass()

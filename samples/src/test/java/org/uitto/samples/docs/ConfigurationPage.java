@@ -43,7 +43,16 @@ final class ConfigurationPage {
             The page is generated from the `reference.conf` files. To change it, edit their comments and run
             `mvn -pl samples -am test -Dtest=ConfigurationPageTest -Duitto.write-docs=true -Dsurefire.failIfNoSpecifiedTests=false`.
             """);
-        section(page, "Nodes and groups", Path.of("../runtime/src/main/resources/reference.conf"));
+        section(
+                page,
+                "Nodes, Raft, storage and transport",
+                Path.of("../runtime/raft/src/main/resources/reference.conf"));
+        section(page, "Replicas and proxies", Path.of("../runtime/replication/src/main/resources/reference.conf"));
+        section(
+                page,
+                "Repair, leases, backups and metrics",
+                Path.of("../runtime/node/src/main/resources/reference.conf"));
+        section(page, "Entities and queries", Path.of("../runtime/entities/src/main/resources/reference.conf"));
         section(
                 page,
                 "Journal, snapshots and serialization",

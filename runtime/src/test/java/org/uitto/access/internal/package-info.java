@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.access.internal;
-
-import org.jspecify.annotations.NullMarked;

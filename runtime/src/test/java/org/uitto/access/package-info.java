@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.access;
-
-import org.jspecify.annotations.NullMarked;

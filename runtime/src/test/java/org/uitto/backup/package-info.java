@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.backup;
-
-import org.jspecify.annotations.NullMarked;

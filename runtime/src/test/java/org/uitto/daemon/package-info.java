@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.daemon;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.events;
-
-import org.jspecify.annotations.NullMarked;

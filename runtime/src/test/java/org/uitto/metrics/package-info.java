@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.metrics;
-
-import org.jspecify.annotations.NullMarked;

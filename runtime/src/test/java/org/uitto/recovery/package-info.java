@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.recovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.tracing;
-
-import org.jspecify.annotations.NullMarked;

@@ -10,6 +10,10 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.net.URI;
+import java.time.MonthDay;
+import java.time.OffsetTime;
+import java.time.Year;
+import java.time.YearMonth;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
@@ -36,8 +40,18 @@ import scala.Product;
  */
 final class DeclaredClasses {
     /** The value classes of the JDK that have a serializer, but no built-in id. */
-    private static final Set<Class<?>> JDK_VALUES =
-            Set.of(BitSet.class, Currency.class, Date.class, File.class, Locale.class, Pattern.class, URI.class);
+    static final Set<Class<?>> JDK_VALUES = Set.of(
+            BitSet.class,
+            Currency.class,
+            Date.class,
+            File.class,
+            Locale.class,
+            MonthDay.class,
+            OffsetTime.class,
+            Pattern.class,
+            URI.class,
+            Year.class,
+            YearMonth.class);
 
     /** The classes in the declarations of a class's fields, and its permitted subclasses. */
     private static final ClassValue<List<Class<?>>> PARTS = new ClassValue<>() {

@@ -218,6 +218,11 @@ final class NamedClasses implements RegistrationTable.Names {
             }
         });
         addOtherNames(byClass.keySet(), byId);
+        // These have no schemas, so skipping a value needs its class even if no field declares that anymore.
+        DeclaredClasses.JDK_VALUES.stream()
+                .map(type -> named(type, type.getName()))
+                .filter(each -> !conflictsById.containsKey(each.id()))
+                .forEach(each -> byId.putIfAbsent(each.id(), each));
         known = new Known(byClass, byId);
     }
 

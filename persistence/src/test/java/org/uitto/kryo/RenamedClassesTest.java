@@ -124,6 +124,22 @@ final class RenamedClassesTest {
     }
 
     @Test
+    void skipsTheLastFieldOfEachJdkValueClass() throws Exception {
+        Release before = release(
+                "record Extra(BitSet a, Currency b, Date c, java.io.File d, Locale[] e, java.time.MonthDay f, java.time.OffsetTime g,"
+                        + " java.util.regex.Pattern h, java.net.URI i, List<java.time.Year> j, java.time.YearMonth k, java.time.Month l) {}"
+                        + " record User(Extra extra, String name)" + SERIALIZABLE,
+                "new User(new Extra(BitSet.valueOf(new long[] {5}), Currency.getInstance(\"EUR\"), new Date(7), new java.io.File(\"f\"),"
+                        + " new Locale[] {Locale.UK}, java.time.MonthDay.of(1, 2), java.time.OffsetTime.MAX, java.util.regex.Pattern.compile(\"a\"),"
+                        + " java.net.URI.create(\"a:b\"), List.of(java.time.Year.of(3)), java.time.YearMonth.of(4, 5), java.time.Month.MAY), \"Anna\")");
+
+        assertEquals(
+                "User[name=Anna]",
+                release("@Removed(\"extra\") record User(String name)" + SERIALIZABLE, "null")
+                        .read(before.write()));
+    }
+
+    @Test
     void readsAClassThatHasLeftTheUnnamedPackage() throws Exception {
         String paid = "record Paid(Kind kind) implements KryoSerializable { enum Kind { CARD } }";
         byte[] stored = release("", paid, "new Paid(Paid.Kind.CARD)").write();

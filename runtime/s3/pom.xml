@@ -34,10 +34,6 @@
       <exclusions>
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
           <artifactId>apache5-client</artifactId>
         </exclusion>
         <exclusion>
@@ -47,9 +43,28 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- It can end a blocked TLS write, which the JDK's HttpURLConnection cannot. Version 5 would become the HTTP client of a
+           Spring Boot application, and Boot would choose its version. -->
       <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
+      <artifactId>apache-client</artifactId>
       <version>${aws-sdk.version}</version>
+    </dependency>
+    <dependency>
+      <!-- The SDK loads it to assume a role, such as that of a service account on EKS. -->
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws-sdk.version}</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.uitto</groupId>

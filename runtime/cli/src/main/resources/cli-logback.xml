@@ -37,8 +37,9 @@
   <!-- Automatic moves, and the deletion of a former member's data. -->
   <logger name="org.uitto.Placement" level="INFO"/>
   <logger name="org.uitto.role.internal.Recovering" level="${UITTO_LOG_LEVEL:-OFF}"/>
-  <!-- At DEBUG, the AWS SDK logs the headers that it signs, with the session token. -->
+  <!-- At DEBUG, the AWS SDK and its HTTP client log the headers of a request, with the session token. -->
   <logger name="software.amazon.awssdk" level="WARN"/>
+  <logger name="org.apache.http" level="WARN"/>
 
   <root level="${UITTO_LOG_LEVEL:-WARN}">
     <appender-ref ref="STDERR"/>

@@ -19,6 +19,7 @@ class CredentialLoggingTest {
         configurator.doConfigure(getClass().getResource("/cli-logback.xml"));
 
         assertTrue(context.getLogger("org.uitto.backup").isDebugEnabled());
+        assertFalse(context.getLogger("org.apache.http.wire").isDebugEnabled());
         assertFalse(context.getLogger("software.amazon.awssdk.http.auth.aws.internal.signer")
                 .isDebugEnabled());
     }

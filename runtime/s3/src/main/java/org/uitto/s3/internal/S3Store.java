@@ -1,5 +1,10 @@
 package org.uitto.s3.internal;
 
+import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.function.Consumer;
+import java.io.InterruptedIOException;
 import com.typesafe.config.Config;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -27,7 +32,7 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache.ApacheHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -45,8 +50,18 @@ public final class S3Store implements ObjectStore {
     private static final int MIN_PART_BYTES = 8 << 20;
 
     private static final int MAX_PARTS = 10_000;
+    private static final int BAD_REQUEST = 400;
+    private static final int CONFLICT = 409;
     private static final int PRECONDITION_FAILED = 412;
     private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int SERVER_ERROR = 500;
+    private static final int NOT_IMPLEMENTED = 501;
+
+    /** How often an upload is repeated after a conflict, and a part after the SDK has given up on it. */
+    private static final int RETRIES = 5;
+
+    /** A server may take minutes to assemble the parts of an object, so that request gets the timeout this many times. */
+    private static final int COMPLETION_TIMEOUTS = 60;
 
     /** A request gets the timeout once more for each multiple of this size in its body. */
     private static final int BYTES_PER_TIMEOUT = 2 << 20;
@@ -56,6 +71,7 @@ public final class S3Store implements ObjectStore {
     private final String prefix;
     private final Duration timeout;
     private final S3Client client;
+    private volatile boolean hasConditionalWrites = true;
 
     /**
      * Creates a client, which sends no request yet.
@@ -63,6 +79,7 @@ public final class S3Store implements ObjectStore {
      * @param location {@code s3://bucket} or {@code s3://bucket/prefix}, without a final slash
      * @param settings those under {@code uitto.backup.s3}
      */
+    @SuppressWarnings("deprecation") // The pom explains the choice of the HTTP client.
     public S3Store(String location, Config settings) {
         String[] parts = (location.substring(BackupSettings.S3.length()) + "/").split("/", 2);
         this.location = location;
@@ -70,9 +87,9 @@ public final class S3Store implements ObjectStore {
         this.prefix = parts[1];
         this.timeout = settings.getDuration("timeout");
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                .httpClientBuilder(ApacheHttpClient.builder()
                         .connectionTimeout(timeout)
-                        .socketTimeout(timeout))
+                        .socketTimeout(Duration.ZERO)) // Each attempt has its own timeout.
                 .overrideConfiguration(all -> all.apiCallAttemptTimeout(timeout))
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -122,63 +139,144 @@ public final class S3Store implements ObjectStore {
     @Override
     public void create(String name, Path content) throws IOException {
         long size = Files.size(content);
-        try (InputStream input = Files.newInputStream(content)) {
-            if (size > MIN_PART_BYTES) {
-                createInParts(prefix + name, input, size);
-            } else {
-                byte[] bytes = input.readAllBytes();
-                client.putObject(
-                        request -> request.bucket(bucket)
-                                .key(prefix + name)
-                                .ifNoneMatch("*")
-                                .contentMD5(Md5Utils.md5AsBase64(bytes))
-                                .overrideConfiguration(timeoutFor(size)),
-                        body(bytes));
-            }
+        try {
+            // After a conflict, S3 requires a multipart upload to start again.
+            retrying(
+                    failure -> hasStatus(failure, CONFLICT),
+                    () -> size > MIN_PART_BYTES
+                            ? createInParts(name, content, size)
+                            : createAtOnce(name, Files.readAllBytes(content)));
         } catch (SdkException e) {
-            // The object may also exist because the response to an earlier attempt was lost.
-            if (!hasStatus(e, PRECONDITION_FAILED)) {
-                throw failure("write", name, e);
+            throw failure("write", name, e);
+        }
+    }
+
+    private boolean createAtOnce(String name, byte[] bytes) throws IOException {
+        return writeIfAbsent(name, condition -> client.putObject(
+                request -> request.bucket(bucket)
+                        .key(prefix + name)
+                        .ifNoneMatch(condition)
+                        .contentMD5(Md5Utils.md5AsBase64(bytes))
+                        .overrideConfiguration(timeoutFor(bytes.length)),
+                body(bytes)));
+    }
+
+    /**
+     * Calls {@code write} with the value of {@code If-None-Match}, or with null if the server has no conditional writes. A separate check is
+     * enough there, because no two writers choose the same name for different contents.
+     *
+     * @return false if the object exists, perhaps because the response to an earlier attempt was lost
+     */
+    private boolean writeIfAbsent(String name, Consumer<@Nullable String> write) throws IOException {
+        if (hasConditionalWrites) {
+            try {
+                write.accept("*");
+                return true;
+            } catch (S3Exception e) {
+                if (hasStatus(e, PRECONDITION_FAILED)) {
+                    return false;
+                } else if (hasStatus(e, NOT_IMPLEMENTED)) {
+                    hasConditionalWrites = false;
+                } else if (!hasStatus(e, BAD_REQUEST)) { // Some servers refuse an unknown header with it.
+                    throw e;
+                }
+            }
+        }
+        if (exists(name)) {
+            return false;
+        }
+        write.accept(null);
+        return true;
+    }
+
+    private boolean exists(String name) throws IOException {
+        try {
+            read(name, 0, 1);
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    private interface Request<T> {
+        T send() throws IOException;
+    }
+
+    /** Repeats {@code request} with pauses that start at a quarter of the timeout, and double. */
+    private <T> T retrying(Predicate<SdkException> isRetried, Request<T> request) throws IOException {
+        for (int retry = 0; ; retry++) {
+            try {
+                return request.send();
+            } catch (SdkException e) {
+                if (retry == RETRIES || !isRetried.test(e)) {
+                    throw e;
+                }
+            }
+            try {
+                Thread.sleep((timeout.toMillis() / 4) << retry);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("An upload to " + location + " was interrupted.");
             }
         }
     }
 
-    private void createInParts(String key, InputStream input, long size) throws IOException {
+    private static boolean isTransient(SdkException failure) {
+        return !(failure instanceof S3Exception refusal)
+                || refusal.isThrottlingException()
+                || refusal.statusCode() == BAD_REQUEST // Such as RequestTimeout, BadDigest and ExpiredToken.
+                || refusal.statusCode() >= SERVER_ERROR;
+    }
+
+    private boolean createInParts(String name, Path content, long size) throws IOException {
+        String key = prefix + name;
         int partBytes = Math.toIntExact(Math.max(MIN_PART_BYTES, size / MAX_PARTS + 1));
         String upload = client.createMultipartUpload(
                         request -> request.bucket(bucket).key(key))
                 .uploadId();
-        try {
+        boolean isCompleted = false;
+        try (DataInputStream input = new DataInputStream(Files.newInputStream(content))) {
             List<CompletedPart> parts = new ArrayList<>();
             for (long offset = 0; offset < size; offset += partBytes) {
                 byte[] bytes = new byte[(int) Math.min(partBytes, size - offset)];
-                new DataInputStream(input).readFully(bytes);
-                int number = parts.size() + 1;
-                String tag = client.uploadPart(
-                                request -> request.bucket(bucket)
-                                        .key(key)
-                                        .uploadId(upload)
-                                        .partNumber(number)
-                                        .contentMD5(Md5Utils.md5AsBase64(bytes))
-                                        .overrideConfiguration(timeoutFor(bytes.length)),
-                                body(bytes))
-                        .eTag();
-                parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+                input.readFully(bytes);
+                parts.add(retrying(S3Store::isTransient, () -> uploadPart(key, upload, parts.size() + 1, bytes)));
             }
-            client.completeMultipartUpload(request -> request.bucket(bucket)
+            Consumer<@Nullable String> complete = condition -> client.completeMultipartUpload(request -> request.bucket(bucket)
                     .key(key)
                     .uploadId(upload)
-                    .ifNoneMatch("*")
+                    .ifNoneMatch(condition)
                     .multipartUpload(all -> all.parts(parts))
-                    .overrideConfiguration(timeoutFor(size / 100)));
-        } catch (IOException | SdkException e) {
-            try {
-                abort(key, upload);
-            } catch (SdkException later) {
-                e.addSuppressed(later); // Left to deleteIncomplete.
+                    .overrideConfiguration(timeoutFor((long) COMPLETION_TIMEOUTS * BYTES_PER_TIMEOUT + size / 100)));
+            isCompleted = retrying(failure -> failure instanceof S3Exception && isTransient(failure), () -> writeIfAbsent(name, complete));
+            return isCompleted;
+        } catch (NoSuchUploadException e) {
+            if (exists(name)) {
+                return false; // An attempt whose response was lost has completed the upload.
             }
             throw e;
+        } finally {
+            try {
+                if (!isCompleted) {
+                    abort(key, upload);
+                }
+            } catch (SdkException e) {
+                // Left to deleteIncomplete.
+            }
         }
+    }
+
+    private CompletedPart uploadPart(String key, String upload, int number, byte[] bytes) {
+        String tag = client.uploadPart(
+                        request -> request.bucket(bucket)
+                                .key(key)
+                                .uploadId(upload)
+                                .partNumber(number)
+                                .contentMD5(Md5Utils.md5AsBase64(bytes))
+                                .overrideConfiguration(timeoutFor(bytes.length)),
+                        body(bytes))
+                .eTag();
+        return CompletedPart.builder().partNumber(number).eTag(tag).build();
     }
 
     private void abort(String key, String upload) {

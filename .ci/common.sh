@@ -74,6 +74,12 @@ conda_install() {
 # The backup tests start their own S3-compatible server.
 conda_install seaweedfs seaweedfs
 
+# The tests of the chart render it with Helm, which Debian does not package.
+if ! command -v helm > /dev/null; then
+  conda_install helm kubernetes-helm
+  PATH=$PATH:$programs/helm/bin
+fi
+
 npm install --silent --prefix "$programs/npm" ioredis@6.2.0 bullmq@6.7.12
 export NODE_PATH=$programs/npm/node_modules
 

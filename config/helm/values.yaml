@@ -1,3 +1,6 @@
+# Whether to create anything; for a parent chart.
+enabled: true
+
 # The application's image, and the arguments of its entry point. Required.
 image: ""
 args: []
@@ -27,14 +30,14 @@ jvmOptions: >-
   -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80 -XX:CompileThresholdScaling=0.15
   -XX:MaxGCPauseMillis=40 -XX:+UseTransparentHugePages
 
-# Further settings, as HOCON. They override the chart's, which override the image's application.conf.
+# Further settings, as HOCON. They override the chart's, which override every setting of the image and of jvmOptions.
 settings: ""
 
 # A Secret with node.p12 (an operator certificate), trust.p12 and password. Without it, the remoting port is unauthenticated.
 tlsSecret: ""
 
 backup:
-  # s3://BUCKET/PREFIX, or a directory below /backups.
+  # s3://BUCKET/PREFIX, or a directory below /backups if "claim" is set.
   location: ""
   # The location from which a new cluster is restored, and the time; empty for the newest point. Both may stay set.
   restoreFrom: ""
@@ -45,7 +48,10 @@ backup:
 # The program with the operator commands, for the Job that retires nodes. The default image is the application's.
 cli:
   image: ""
-  command: [java, -jar, /opt/uitto/uitto-samples.jar]
+  # The image needs one of the two jars. For Spring Boot: [java, -jar, /opt/tickets.jar, uitto].
+  command: [java, -cp, "/opt/uitto/uitto-cli.jar:/opt/uitto/uitto-samples.jar", org.uitto.tools.cli.OperatorCommand]
+  # Empty for that of the nodes. The Job needs no permissions, but the account must exist before the first sync of Argo CD.
+  serviceAccountName: ""
 
 # Whether a pod stays pending rather than make the zones uneven. Every machine then needs a zone label.
 requireZones: false
@@ -65,7 +71,11 @@ storage:
 resources:
   requests: { cpu: "1", memory: 2Gi }
   limits: { memory: 2Gi }
+env: []
 envFrom: []
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
 imagePullSecrets: []
 serviceAccountName: default
 securityContext: { fsGroup: 1000 }

@@ -5,9 +5,6 @@
 
 {{/* The configuration of every node. It does not depend on "replicas", so scaling restarts no pod. */}}
 {{- define "uitto.conf" -}}
-include required(classpath("uitto.conf"))
-include classpath("application")
-
 uitto {
   cluster = "{{ .Release.Name }}"
   system-name = {{ toJson .Values.systemName }}
@@ -24,6 +21,11 @@ uitto {
   expected-voters = {{ .Values.replicationFactor }}
   auto-balance.enabled = on
   data-directory = "/data"
+  {{- range $name, $value := dict "location" .Values.backup.location "restore-from" .Values.backup.restoreFrom "restore-at" .Values.backup.restoreAt }}
+  {{- if $value }}
+  backup.{{ $name }} = {{ toJson $value }}
+  {{- end }}
+  {{- end }}
 }
 pekko.remote.artery.bind.hostname = "0.0.0.0"
 uitto-web.bind-hostname = "0.0.0.0"
@@ -48,13 +50,41 @@ pekko.remote.artery {
 {{- end }}
 
 {{/* The parts that the nodes share with the Job that retires them. */}}
-{{- define "uitto.env" -}}
-- name: POD_NAME
-  valueFrom: { fieldRef: { fieldPath: metadata.name } }
-{{- with .Values.tlsSecret }}
-- name: UITTO_TLS_PASSWORD
-  valueFrom: { secretKeyRef: { name: {{ toJson . }}, key: password } }
+{{- define "uitto.files" -}}
+node.conf: |
+  include required(classpath("uitto.conf"))
+  include classpath("application")
+  include required("deployment.conf")
+deployment.conf: |
+  {{- include "uitto.conf" . | nindent 2 }}
+# A recreated pod has a new IP address.
+java.security: |
+  networkaddress.cache.ttl=5
+  networkaddress.cache.negative.ttl=1
+replicas: "{{ .Values.replicas }}"
 {{- end }}
+
+{{/* "isJob" makes Secrets and ConfigMaps optional: Argo CD runs the Job before it creates those of the same release. */}}
+{{- define "uitto.env" -}}
+{{- $envFrom := deepCopy (default list .Values.envFrom) }}
+{{- $env := deepCopy (default list .Values.env) }}
+{{- with .Values.tlsSecret }}
+{{- $env = prepend $env (dict "name" "UITTO_TLS_PASSWORD" "valueFrom" (dict "secretKeyRef" (dict "name" . "key" "password"))) }}
+{{- end }}
+{{- if .isJob }}
+{{- range concat $envFrom $env }}
+{{- range pick (default . .valueFrom) "secretRef" "configMapRef" "secretKeyRef" "configMapKeyRef" }}
+{{- $_ := set . "optional" true }}
+{{- end }}
+{{- end }}
+{{- end -}}
+envFrom: {{ toJson $envFrom }}
+env:
+  - name: POD_NAME
+    valueFrom: { fieldRef: { fieldPath: metadata.name } }
+  {{- range $env }}
+  - {{ toJson . }}
+  {{- end }}
 {{- end }}
 
 {{- define "uitto.mounts" -}}
@@ -65,12 +95,13 @@ pekko.remote.artery {
 {{- end }}
 
 {{- define "uitto.pod" -}}
-serviceAccountName: {{ toJson .Values.serviceAccountName }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
 imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
 securityContext: {{ toJson .Values.securityContext }}
 volumes:
-  - { name: settings, configMap: { name: {{ .Release.Name }} } }
+  - { name: settings, configMap: { name: {{ .Release.Name }}{{ if .isJob }}-retire{{ end }} } }
   {{- with .Values.tlsSecret }}
-  - { name: tls, secret: { secretName: {{ toJson . }} } }
+  - { name: tls, secret: { secretName: {{ toJson . }}{{ if $.isJob }}, optional: true{{ end }} } }
   {{- end }}
 {{- end }}

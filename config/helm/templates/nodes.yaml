@@ -1,18 +1,12 @@
-{{- if lt (int .Values.replicas) (int .Values.replicationFactor) }}
-{{- fail (printf "replicas is %v, but each group needs %v nodes (replicationFactor). Set it to at least that." .Values.replicas .Values.replicationFactor) }}
-{{- end }}
+{{- if ne (toString .Values.enabled) "false" }}
+{{- include "uitto.checks" . }}
 {{- $labels := dict "app" .Release.Name | toJson }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}
 data:
-  node.conf: |
-    {{- include "uitto.conf" . | nindent 4 }}
-  # A recreated pod has a new IP address.
-  java.security: |
-    networkaddress.cache.ttl=5
-    networkaddress.cache.negative.ttl=1
+  {{- include "uitto.files" . | nindent 2 }}
 ---
 apiVersion: v1
 kind: Service
@@ -39,12 +33,13 @@ spec:
   template:
     metadata:
       labels: {{ $labels }}
-      annotations: { uitto.org/settings: "{{ include "uitto.conf" . | sha256sum }}" }
+      annotations: {{ merge (dict "uitto.org/settings" (include "uitto.conf" . | sha256sum)) (default dict .Values.podAnnotations) | toJson }}
     spec:
       {{- include "uitto.pod" . | nindent 6 }}
         {{- with .Values.backup.claim }}
         - { name: backups, persistentVolumeClaim: { claimName: {{ toJson . }} } }
         {{- end }}
+      serviceAccountName: {{ toJson .Values.serviceAccountName }}
       terminationGracePeriodSeconds: 30
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
@@ -61,9 +56,8 @@ spec:
         - name: uitto
           image: {{ required "Set image to the image of your application." .Values.image | toJson }}
           args: {{ toJson .Values.args }}
-          envFrom: {{ toJson .Values.envFrom }}
-          env:
-            {{- include "uitto.env" . | nindent 12 }}
+          {{- include "uitto.env" . | nindent 10 }}
+            - { name: UITTO_DEPLOYMENT_FILE, value: /etc/uitto/deployment.conf }
             - name: POD_ZONE
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             - name: JDK_JAVA_OPTIONS
@@ -71,11 +65,6 @@ spec:
                 -Dconfig.file=/etc/uitto/node.conf -Djava.security.properties=/etc/uitto/java.security
                 -Duitto-web.addresses.$(POD_NAME)=$(POD_NAME).{{ include "uitto.domain" . }}:{{ .Values.webPort }}
                 {{- .Values.jvmOptions | nindent 16 }}
-            {{- range $name, $value := dict "BACKUP_LOCATION" .Values.backup.location "RESTORE_FROM" .Values.backup.restoreFrom "RESTORE_AT" .Values.backup.restoreAt }}
-            {{- if $value }}
-            - { name: UITTO_{{ $name }}, value: {{ toJson $value }} }
-            {{- end }}
-            {{- end }}
           ports:
             - { name: uitto, containerPort: {{ .Values.port }} }
             - { name: web, containerPort: {{ .Values.webPort }} }
@@ -117,3 +106,4 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{ $labels }}
+{{- end }}

@@ -1,32 +1,52 @@
 {{- /*
 Only this Job retires nodes, so a restart or an eviction never does. Helm stops no pod unless the Job succeeds. An upgrade that
-is known to remove no node skips it, and so also works while the cluster is down. A rollback reuses the hooks as they were rendered.
+is known to remove no node skips it. A rollback reuses the hooks as they were rendered, and "helm template" cannot look anything up,
+so the Job also compares the number of nodes with the deployed one. It has its own settings, because the deployed ones may be invalid.
 */}}
+{{- if ne (toString .Values.enabled) "false" }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $before := max (dig "spec" "replicas" 0 $running) (dig "metadata" "annotations" "uitto.org/replicas" 0 $running) }}
+{{- $isEdited := gt $before (int64 (dig "metadata" "annotations" "uitto.org/replicas" 0 $running)) }}
+{{- $hooks := ternary "pre-rollback,pre-upgrade" "pre-rollback" (or (not $running) (gt $before (int64 .Values.replicas))) }}
+{{- $job := dict "Values" .Values "Release" .Release "isJob" true }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-retire
+  annotations:
+    helm.sh/hook: {{ $hooks }}
+    helm.sh/hook-weight: "-1"
+    helm.sh/hook-delete-policy: before-hook-creation
+data:
+  {{- include "uitto.files" . | nindent 2 }}
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
   name: {{ .Release.Name }}-retire
   annotations:
-    helm.sh/hook: pre-rollback{{ if or (not $running) (gt $before (int64 .Values.replicas)) }},pre-upgrade{{ end }}
+    helm.sh/hook: {{ $hooks }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 1
   template:
     spec:
-      {{- include "uitto.pod" . | nindent 6 }}
+      {{- include "uitto.pod" $job | nindent 6 }}
+        - { name: deployed, configMap: { name: {{ .Release.Name }}, optional: true } }
+      serviceAccountName: {{ default .Values.serviceAccountName .Values.cli.serviceAccountName | toJson }}
       restartPolicy: Never
       containers:
         - name: retire
           image: {{ default .Values.image .Values.cli.image | toJson }}
           command: {{ toJson .Values.cli.command }}
           args: [nodes, retire, --from, {{ .Release.Name }}-{{ .Values.replicas }}, --config, /etc/uitto/node.conf]
-          envFrom: {{ toJson .Values.envFrom }}
-          env:
-            {{- include "uitto.env" . | nindent 12 }}
+          {{- include "uitto.env" $job | nindent 10 }}
+            {{- if not $isEdited }}
+            - { name: UITTO_DEPLOYED, value: /etc/deployed }
+            {{- end }}
           resources: { requests: { cpu: 100m, memory: 512Mi }, limits: { memory: 512Mi } }
           volumeMounts:
+            - { name: deployed, mountPath: /etc/deployed }
             {{- include "uitto.mounts" . | nindent 12 }}
 {{- if .Values.guardScaling }}
 {{- $policy := printf "%s.%s.scale.uitto.org" .Release.Name .Release.Namespace }}
@@ -56,4 +76,5 @@ metadata:
 spec:
   policyName: {{ $policy }}
   validationActions: [Deny]
+{{- end }}
 {{- end }}

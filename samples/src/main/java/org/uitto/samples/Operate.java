@@ -2,7 +2,7 @@ package org.uitto.samples;
 
 import org.uitto.tools.cli.OperatorCommand;
 
-/** The main class that {@code config/uitto} starts. It runs {@link OperatorCommand}. */
+/** The main class that {@code config/uitto} of earlier releases starts. It runs {@link OperatorCommand}. */
 public final class Operate {
     private Operate() {}
 

@@ -37,7 +37,7 @@ public final class NodeConfig {
     private static final String PORT = "pekko.remote.artery.canonical.port";
     private static final String BIND = "pekko.remote.artery.bind.";
     private static final String PROVIDER_OF_UITTO_CONF = "org.uitto.internal.settings.NodeActorRefProvider";
-    private static final String DERIVED = "derived from ";
+    static final String DERIVED = "derived from ";
     private static final String LOOPBACK = "127.0.0.1";
     private static final Pattern LOOPBACK_ADDRESS = Pattern.compile("(127(\\.\\d+){3}|localhost|\\[::1]):\\d+");
 
@@ -55,11 +55,23 @@ public final class NodeConfig {
 
     /**
      * Returns {@code config} with the derived settings. Explicit settings are kept, and invalid ones are left for
-     * {@code Raft.get} to report. A second call changes nothing.
+     * {@code Raft.get} to report. A second call changes nothing. On a node, the file that the environment variable
+     * {@code UITTO_DEPLOYMENT_FILE} names overrides {@code config}.
      *
      * @param config a resolved configuration, such as that of {@code ConfigFactory.load()}
      */
     public static Config complete(Config config) {
+        return complete(config, System.getenv().getOrDefault(DeploymentSettings.VARIABLE, ""));
+    }
+
+    static Config complete(Config config, String deploymentFile) {
+        NodeConfig node = derive(config);
+        return deploymentFile.isEmpty() || node.text(NODE).isEmpty()
+                ? node.config
+                : derive(DeploymentSettings.apply(new File(deploymentFile), node.config)).config;
+    }
+
+    private static NodeConfig derive(Config config) {
         NodeConfig node = new NodeConfig(config);
         if (node.text("pekko.actor.provider").equals(PROVIDER_OF_UITTO_CONF) && node.isUnset(HOST)) {
             node.defaultToLoopback();
@@ -67,7 +79,7 @@ public final class NodeConfig {
         node.deriveAddress();
         node.deriveFolder("uitto.journal.directory", "journal");
         node.deriveFolder("uitto.snapshot-store.directory", "snapshots");
-        return node.config;
+        return node;
     }
 
     /** Makes a system that knows no node a cluster of one, and gives a client of nodes on loopback a free port there. */

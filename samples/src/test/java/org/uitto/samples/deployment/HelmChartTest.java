@@ -2,7 +2,6 @@ package org.uitto.samples.deployment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
@@ -10,6 +9,7 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -71,22 +71,6 @@ class HelmChartTest {
     }
 
     @Test
-    void refusesValuesThatCannotWork() throws Exception {
-        assumeTrue(DebianEtcd.has("helm"), "Needs helm on the PATH");
-        for (List<String> wrong : List.of(
-                List.of("replicas=3", "Set image"),
-                List.of("image=x,replicas=2", "each group needs 3 nodes"),
-                List.of("image=x,replica=5", "replica"),
-                List.of("image=x,replicas=5,replicationFactor=4", "replicationFactor"))) {
-            assertNotEquals(
-                    0,
-                    start("helm", "template", "shop", CHART, "--set", wrong.get(0))
-                            .waitFor());
-            assertTrue(output().contains(wrong.get(1)), output());
-        }
-    }
-
-    @Test
     void growsToFiveNodesAndShrinksUnderLoad() throws Exception {
         assumeTrue(DebianEtcd.has("helm") && DebianEtcd.has("etcd"), "Needs helm and etcd on the PATH");
         assumeTrue(Kubernetes.isInstalled(), Kubernetes.MISSING);
@@ -97,7 +81,8 @@ class HelmChartTest {
                         List.of(etcd.endpoint()),
                         "--feature-gates=PodTopologyLabelsAdmission=true")) {
             kubernetes.awaitReady();
-            kubernetes.startControllerManager("statefulset,job,disruption,serviceaccount", "--leader-elect=false");
+            kubernetes.startControllerManager(
+                    "statefulset,job,disruption,serviceaccount,garbagecollector", "--leader-elect=false");
             createSecret(kubernetes);
             try (Kubelet kubelet = new Kubelet(kubernetes, folder.resolve("pods"), "shop")) {
                 scale(kubernetes, kubelet, 3);
@@ -134,9 +119,26 @@ class HelmChartTest {
 
                 scale(kubernetes, kubelet, 4);
                 awaitVoters(kubelet, load, 4);
+
+                enlargeVolumes(kubernetes, kubelet);
                 assertNothingIsLost(kubelet, load);
             }
         }
+    }
+
+    private void enlargeVolumes(Kubernetes kubernetes, Kubelet kubelet) throws Exception {
+        int starts = kubelet.started.size();
+        assertEquals(200, kubernetes.status("DELETE", STATEFUL_SET + "?propagationPolicy=Orphan", ""));
+        await(kubelet, () -> kubernetes.status("GET", STATEFUL_SET, "") == 404);
+        Files.writeString(folder.resolve("values.yaml"), "storage: { size: 50Gi }", StandardOpenOption.APPEND);
+
+        scale(kubernetes, kubelet, 4);
+
+        await(
+                kubelet,
+                () -> kubernetes.get(STATEFUL_SET).at("/status/updatedReplicas").asInt() == 4);
+        assertEquals(starts + 1, kubelet.started.size(), "Only the Job has started");
+        assertTrue(kubelet.outputOf(kubelet.started.get(starts)).contains("No node from shop-4 on is deployed."));
     }
 
     private void createSecret(Kubernetes kubernetes) throws Exception {

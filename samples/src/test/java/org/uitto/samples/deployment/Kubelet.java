@@ -140,7 +140,8 @@ final class Kubelet implements AutoCloseable {
         if (isNode) {
             nodeEnvironment = environment;
         }
-        List<String> arguments = new ArrayList<>(List.of(Main.class.getName()));
+        List<String> arguments = new ArrayList<>(List.of(
+                isNode ? Main.class.getName() : container.at("/command/3").asText()));
         container.path("args").forEach(argument -> arguments.add(mapped.apply(argument.asText())));
         return java(name, environment, arguments);
     }

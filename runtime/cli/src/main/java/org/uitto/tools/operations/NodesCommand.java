@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +62,14 @@ public final class NodesCommand extends ClusterCommand {
             description =
                     "With retire, in place of a list: a name that ends with a number, such as uitto-3. Retires the nodes with this or a higher number, if there are any.")
     private @Nullable NodeId from;
+
+    @Option(
+            names = "--deployed",
+            defaultValue = "${env:UITTO_DEPLOYED}",
+            paramLabel = "DIRECTORY",
+            description =
+                    "With --from, for the Helm chart: its ConfigMap as it is deployed. No node is contacted if it is empty, or if its file \"replicas\" shows that no node is removed. Default: UITTO_DEPLOYED.")
+    private @Nullable Path deployed;
 
     @Option(names = "--cancel", description = "With retire: ends a retirement that has not completed.")
     private boolean isCancel;
@@ -124,6 +135,9 @@ public final class NodesCommand extends ClusterCommand {
             throw new ParameterException(
                     spec.commandLine(), "--from: \"" + first + "\" does not end with a number, as uitto-3 does.");
         }
+        if (deployed != null && hasAtMost(deployed, Integer.parseInt(lowest.group(2)))) {
+            return confirm("No node from " + first + " on is deployed.");
+        }
         Predicate<NodeId> isSelected = node -> {
             Matcher name = NUMBERED.matcher(node.value());
             return name.matches()
@@ -149,6 +163,18 @@ public final class NodesCommand extends ClusterCommand {
                 "The nodes from " + first + " on can be stopped.");
     }
 
+    /** Returns whether the ConfigMap in {@code folder} shows that at most so many nodes are deployed. That of chart 0.5 has no number. */
+    private static boolean hasAtMost(Path folder, int nodeCount) {
+        try {
+            return (Files.isDirectory(folder) && Files.notExists(folder.resolve("node.conf")))
+                    || Integer.parseInt(
+                                    Files.readString(folder.resolve("replicas")).strip())
+                            <= nodeCount;
+        } catch (IOException | NumberFormatException e) {
+            return false;
+        }
+    }
+
     private int change(Function<Operations, CompletionStage<?>> request, String confirmation) {
         try {
             cluster.withClient(raft ->
@@ -157,6 +183,10 @@ public final class NodesCommand extends ClusterCommand {
             return fail(
                     String.valueOf(Optional.ofNullable(e.getCause()).orElse(e).getMessage()));
         }
+        return confirm(confirmation);
+    }
+
+    private int confirm(String confirmation) {
         printText(confirmation);
         printJson(() -> new JsonLine().put("result", "done").put("reason", ""));
         return ExitCode.OK;

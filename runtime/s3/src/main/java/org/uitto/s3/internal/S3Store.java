@@ -1,15 +1,10 @@
 package org.uitto.s3.internal;
 
-import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
-import java.util.function.Consumer;
-import java.io.InterruptedIOException;
 import com.typesafe.config.Config;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +16,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -38,6 +36,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -152,13 +151,15 @@ public final class S3Store implements ObjectStore {
     }
 
     private boolean createAtOnce(String name, byte[] bytes) throws IOException {
-        return writeIfAbsent(name, condition -> client.putObject(
-                request -> request.bucket(bucket)
-                        .key(prefix + name)
-                        .ifNoneMatch(condition)
-                        .contentMD5(Md5Utils.md5AsBase64(bytes))
-                        .overrideConfiguration(timeoutFor(bytes.length)),
-                body(bytes)));
+        return writeIfAbsent(
+                name,
+                condition -> client.putObject(
+                        request -> request.bucket(bucket)
+                                .key(prefix + name)
+                                .ifNoneMatch(condition)
+                                .contentMD5(Md5Utils.md5AsBase64(bytes))
+                                .overrideConfiguration(timeoutFor(bytes.length)),
+                        body(bytes)));
     }
 
     /**
@@ -242,13 +243,16 @@ public final class S3Store implements ObjectStore {
                 input.readFully(bytes);
                 parts.add(retrying(S3Store::isTransient, () -> uploadPart(key, upload, parts.size() + 1, bytes)));
             }
-            Consumer<@Nullable String> complete = condition -> client.completeMultipartUpload(request -> request.bucket(bucket)
+            Consumer<@Nullable String> complete = condition -> client.completeMultipartUpload(request -> request.bucket(
+                            bucket)
                     .key(key)
                     .uploadId(upload)
                     .ifNoneMatch(condition)
                     .multipartUpload(all -> all.parts(parts))
                     .overrideConfiguration(timeoutFor((long) COMPLETION_TIMEOUTS * BYTES_PER_TIMEOUT + size / 100)));
-            isCompleted = retrying(failure -> failure instanceof S3Exception && isTransient(failure), () -> writeIfAbsent(name, complete));
+            isCompleted = retrying(
+                    failure -> failure instanceof S3Exception && isTransient(failure),
+                    () -> writeIfAbsent(name, complete));
             return isCompleted;
         } catch (NoSuchUploadException e) {
             if (exists(name)) {

@@ -1,10 +1,10 @@
 package org.uitto.s3.internal;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -60,7 +60,8 @@ class S3OverHttpsTest {
 
     @BeforeAll
     static void createCertificate() throws IOException, InterruptedException {
-        ProcessBuilder keytool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        ProcessBuilder keytool = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
         String options = "-genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -keystore keys.p12 -storepass ";
         keytool.command().addAll(List.of((options + PASSWORD).split(" ")));
         assertEquals(0, keytool.directory(folder.toFile()).start().waitFor());
@@ -87,7 +88,8 @@ class S3OverHttpsTest {
     }
 
     private void fail(String failing, int times, String error) {
-        bucket.script = (operation, request) -> operation.equals(failing) && bucket.count(failing) <= times ? error : "";
+        bucket.script =
+                (operation, request) -> operation.equals(failing) && bucket.count(failing) <= times ? error : "";
     }
 
     @ParameterizedTest
@@ -173,10 +175,13 @@ class S3OverHttpsTest {
     void assumesTheRoleOfAServiceAccount() throws IOException {
         assumeTrue(System.getenv("AWS_ACCESS_KEY_ID") == null, "AWS_ACCESS_KEY_ID would take precedence over the role");
         System.setProperty("aws.roleArn", "arn:aws:iam::000000000000:role/test");
-        System.setProperty("aws.webIdentityTokenFile", Files.writeString(folder.resolve("token"), "dummy").toString());
+        System.setProperty(
+                "aws.webIdentityTokenFile",
+                Files.writeString(folder.resolve("token"), "dummy").toString());
         bucket.script = (operation, request) -> operation.equals("assume role")
                         || "role-token".equals(request.getRequestHeaders().getFirst("X-Amz-Security-Token"))
-                ? "" : "403 AccessDenied";
+                ? ""
+                : "403 AccessDenied";
 
         assertUploads(100, "");
 

@@ -32,7 +32,8 @@ final class ScriptedBucket implements AutoCloseable {
             </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>
             """;
 
-    private final HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final HttpsServer server =
+            HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, byte[]> parts = new ConcurrentSkipListMap<>();
 
@@ -82,10 +83,14 @@ final class ScriptedBucket implements AutoCloseable {
     private void serve(HttpExchange request) throws IOException, InterruptedException {
         String operation = operationOf(request);
         operations.add(operation);
-        String error = operation.equals("get") && object.length == 0 ? "404 NoSuchKey" : script.errorFor(operation, request);
+        String error =
+                operation.equals("get") && object.length == 0 ? "404 NoSuchKey" : script.errorFor(operation, request);
         byte[] body = request.getRequestBody().readAllBytes();
         if (!error.isEmpty()) {
-            reply(request, Integer.parseInt(error.substring(0, 3)), "<Error><Code>" + error.substring(4) + "</Code></Error>");
+            reply(
+                    request,
+                    Integer.parseInt(error.substring(0, 3)),
+                    "<Error><Code>" + error.substring(4) + "</Code></Error>");
             return;
         }
         String reply = "";
@@ -93,7 +98,8 @@ final class ScriptedBucket implements AutoCloseable {
             case "assume role" -> reply = ROLE;
             case "get" -> reply = "x";
             case "put" -> object = body;
-            case "start" -> reply = "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>";
+            case "start" ->
+                reply = "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>";
             case "abort" -> parts.clear();
             case "complete" -> {
                 assembleParts();

@@ -47,7 +47,7 @@ final class OperatorSettings {
     private static final Pattern NEEDED_BY_CLIENTS = Pattern.compile(
             "(uitto\\.(members|contact-points|system-name|cluster)|pekko\\.remote\\.artery\\.(transport|ssl)).*");
 
-    private final Config defaults = ActorSystems.withDefaults(ConfigFactory.empty());
+    private final Config defaults = ActorSystems.withDefaults(ConfigFactory.parseMap(Map.of("uitto.node", "")));
     private final String source;
 
     /** The settings that were left out, each with the variable that it needs and that is not set. */

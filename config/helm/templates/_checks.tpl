@@ -1,0 +1,19 @@
+{{/* Refuses values that the schema allows, but that cannot work. */}}
+{{- define "uitto.checks" -}}
+{{- if lt (int .Values.replicas) (int .Values.replicationFactor) }}
+{{- fail (printf "replicas is %v, but each group needs %v nodes (replicationFactor). Set it to at least that." .Values.replicas .Values.replicationFactor) }}
+{{- end }}
+
+{{- range $name, $location := pick .Values.backup "location" "restoreFrom" }}
+{{- $isOnClaim := and $.Values.backup.claim (hasPrefix "/backups/" (printf "%s/" (clean $location))) }}
+{{- if and $location (not $isOnClaim) (not (hasPrefix "s3://" $location)) }}
+{{- fail (printf "backup.%s would be a directory on the pod's own disk, which is lost with the pod. Set it to s3://BUCKET/PREFIX, or set backup.claim and a directory below /backups." $name) }}
+{{- end }}
+{{- end }}
+
+{{- range .Values.env }}
+{{- if has .name (list "POD_NAME" "POD_ZONE" "JDK_JAVA_OPTIONS" "UITTO_DEPLOYMENT_FILE" "UITTO_DEPLOYED" "UITTO_BACKUP_LOCATION" "UITTO_RESTORE_FROM") }}
+{{- fail (printf "env sets %s, which belongs to the chart. Remove it, and use the value jvmOptions, settings or backup instead." .name) }}
+{{- end }}
+{{- end }}
+{{- end }}

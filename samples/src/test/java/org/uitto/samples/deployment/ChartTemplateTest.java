@@ -1,0 +1,144 @@
+package org.uitto.samples.deployment;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.internal.testing.DebianEtcd;
+import org.uitto.log.NodeId;
+import org.uitto.samples.docs.Block;
+import org.uitto.tools.operations.NodesCommand;
+import org.yaml.snakeyaml.Yaml;
+import picocli.CommandLine;
+
+/** Renders {@code config/helm} with {@code helm template}, as Argo CD does. */
+@Tag("thorough")
+class ChartTemplateTest {
+    private static final String NODE = "/StatefulSet shop/spec/template";
+    private static final String JOB = "/Job shop-retire/spec/template";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private Process helm(String values) throws Exception {
+        assumeTrue(DebianEtcd.has("helm"), "Needs helm on the PATH");
+        Path file = Files.writeString(folder.resolve("values.yaml"), values);
+        return new ProcessBuilder("helm", "template", "shop", "../config/helm", "-f", file.toString()).start();
+    }
+
+    /** Returns the objects by kind and name. */
+    private JsonNode render(String values) throws Exception {
+        Process helm = helm(values);
+        ObjectMapper json = new ObjectMapper();
+        ObjectNode objects = json.createObjectNode();
+        for (Object document : new Yaml().loadAll(helm.getInputStream())) {
+            JsonNode object = json.valueToTree(document);
+            objects.set(
+                    object.path("kind").asText() + " "
+                            + object.at("/metadata/name").asText(),
+                    object);
+        }
+        assertEquals(0, helm.waitFor(), new String(helm.getErrorStream().readAllBytes(), UTF_8));
+        return objects;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replicas: 3                                                | Set image
+            image: x, replicas: 2                                      | each group needs 3 nodes
+            image: x, replica: 5                                       | replica
+            image: x, replicas: 5, replicationFactor: 4                | replicationFactor
+            image: x, backup: { location: bucket/shop }                | backup.location would be a directory on the pod
+            image: x, backup: { location: /backups/shop }              | backup.claim
+            image: x, backup: { claim: c, location: /backups/../data } | backup.location
+            image: x, backup: { claim: c, restoreFrom: /backups2 }     | backup.restoreFrom
+            image: x, env: [{ name: POD_NAME, value: a }]              | env sets POD_NAME
+            """)
+    void refusesValuesThatCannotWork(String values, String expected) throws Exception {
+        Process helm = helm("{ " + values + " }");
+
+        String error = new String(helm.getErrorStream().readAllBytes(), UTF_8);
+
+        assertNotEquals(0, helm.waitFor());
+        assertTrue(error.contains(expected), error);
+    }
+
+    @Test
+    void passesTheUsualValuesToThePods() throws Exception {
+        JsonNode all =
+                render(Block.with("docs/operate/kubernetes.md", "readyPath").text() + """
+
+                nodeSelector: { disk: ssd }
+                tolerations: [{ key: dedicated }]
+                podAnnotations: { team: shop }
+                env: [{ name: PROFILE, value: production }]
+                backup: { claim: shared, location: /backups, restoreFrom: "s3://bucket/shop" }
+                """);
+
+        for (String pod : List.of(NODE, JOB)) {
+            assertEquals("ssd", all.at(pod + "/spec/nodeSelector/disk").asText());
+            assertEquals("dedicated", all.at(pod + "/spec/tolerations/0/key").asText());
+            assertEquals(
+                    "production", all.at(pod + "/spec/containers/0/env/1/value").asText());
+        }
+        assertEquals("shop", all.at(NODE + "/metadata/annotations/team").asText());
+        assertTrue(all.at("/ConfigMap shop/data/deployment.conf").asText().contains("backup.location = \"/backups\""));
+    }
+
+    @Test
+    void createsNothingIfDisabled() throws Exception {
+        assertEquals("{}", render("enabled: false").toString());
+    }
+
+    @Test
+    void theJobNeedsOnlyAnEarlierHook() throws Exception {
+        JsonNode all = render("{ image: x, tlsSecret: tls, envFrom: [{ secretRef: { name: aws } }] }");
+
+        assertEquals(
+                "shop-retire", all.at(JOB + "/spec/volumes/0/configMap/name").asText());
+        assertEquals(
+                -1,
+                all.at("/ConfigMap shop-retire/metadata/annotations/helm.sh~1hook-weight")
+                        .asInt());
+        assertEquals(all.at("/ConfigMap shop/data"), all.at("/ConfigMap shop-retire/data"));
+        assertEquals(List.of("true", "true", "true", "true"), all.at(JOB).findValuesAsText("optional"));
+        assertEquals(List.of(), all.at(NODE).findValuesAsText("optional"));
+    }
+
+    /** The missing configuration shows whether the command tries to contact the cluster. */
+    @ParameterizedTest
+    @CsvSource({"false, '', false", "true, 3, false", "true, 4, true", "true, '', true"})
+    void theJobContactsTheClusterOnlyIfANodeMayBeRemoved(boolean isDeployed, String replicas, boolean contacts)
+            throws Exception {
+        if (isDeployed) {
+            Files.writeString(folder.resolve("node.conf"), "invalid {");
+        }
+        if (!replicas.isEmpty()) {
+            Files.writeString(folder.resolve("replicas"), replicas);
+        }
+        StringWriter error = new StringWriter();
+
+        int exitCode = new CommandLine(new NodesCommand())
+                .registerConverter(NodeId.class, NodeId::new)
+                .setErr(new PrintWriter(error))
+                .execute("retire", "--from", "shop-3", "--deployed", folder.toString(), "--config", "missing.conf");
+
+        assertEquals(contacts, error.toString().contains("missing.conf: no such file"), error.toString());
+        assertEquals(contacts, exitCode != 0);
+    }
+}

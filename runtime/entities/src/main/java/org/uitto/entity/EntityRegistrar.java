@@ -11,6 +11,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.NumberedEventSerializer;
 import org.uitto.entity.internal.storage.SplitSerializer;
 import org.uitto.entity.internal.timers.RepeatedFiring;
+import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoRegistrar;
@@ -86,6 +87,7 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(HistoryPosition.class, 557);
         registrations.register(ViewRequest.class, 900);
         registrations.register(ViewReply.class, 901, new ViewReply.Serializer(registrations.limits()));
+        registrations.register(ExtendedViewRequest.class, 902);
         registrations.register(RebuildCommand.Export.class, 890);
         registrations.register(RebuildCommand.States.class, 891);
         registrations.register(RebuildCommand.EventRange.class, 892);

@@ -15,10 +15,12 @@ import org.uitto.entity.internal.view.ViewLimitException;
  *   <li>{@code null}, which sorts first;
  *   <li>a {@code Boolean};
  *   <li>a number of any primitive type, a {@code BigInteger} or a {@code BigDecimal}. Only the value counts, so 5, 5L and 5.0 are equal;
- *   <li>a {@code String}, in the order of its code points, or a {@code Character}. An enum constant counts as its name;
+ *   <li>a {@code String}, in the order of its code points, or a {@code Character}. An enum constant counts as its name, and a {@code ZoneId} as its id;
  *   <li>a {@code UUID}, in the order of its text;
  *   <li>an {@code Instant}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime} or {@code Duration}. An {@code OffsetDateTime} or
- *       {@code ZonedDateTime} counts as its instant.
+ *       {@code ZonedDateTime} counts as its instant;
+ *   <li>a {@code Year}, {@code YearMonth}, {@code MonthDay}, {@code OffsetTime}, in the order of {@code isBefore}, or {@code Period}, by its total
+ *       months and then its days.
  * </ul>
  *
  * <p>Parts of different kinds are never equal, and sort in the order of this list. An {@code Optional} or a Scala {@code Option} counts as its

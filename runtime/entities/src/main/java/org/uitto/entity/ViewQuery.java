@@ -5,8 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
@@ -25,8 +27,8 @@ import org.uitto.replicated.ReplicationException;
  * <p>By default, a query sees every write that was acknowledged before it started. It is no snapshot: a row that does not change meanwhile is
  * found exactly once, and an entity whose key changes may be found at both places or at neither.
  *
- * <p>A query never returns a partial result. It fails like {@link EntityRef#read} if a group is unavailable, and with
- * {@link ReplicationException.ViewUnavailable} if no replica of some group can serve the view.
+ * <p>Without {@link #skipFailed}, a query never returns a partial result. It fails like {@link EntityRef#read} if a group is unavailable, and with
+ * {@link ReplicationException.ViewUnavailable} if no replica of some group can serve the view. For a view that is being built, it first waits until its timeout.
  *
  * <p>The methods that take parts throw an {@link IllegalArgumentException} like {@link Key#of}. The parts of a bound follow those of the
  * {@link #prefix}, and a key that starts with them counts as equal to them.
@@ -37,18 +39,21 @@ public final class ViewQuery<Value> {
     /** The maximum number of rows in a page. */
     public static final int MAX_PAGE_ROWS = 1_000;
 
+    /** The maximum number of entities that {@link #skipFailed} omits in one group. */
+    public static final int MAX_SKIPPED_ENTITIES = 1_000;
+
     private final ViewReader<Value> reader;
     private final ViewRange range;
-    private final Consistency consistency;
+    private final ViewReader.Options options;
 
     ViewQuery(ViewReader<Value> reader) {
-        this(reader, ViewRange.ALL, Consistency.linearizable());
+        this(reader, ViewRange.ALL, new ViewReader.Options(Consistency.linearizable(), null));
     }
 
-    private ViewQuery(ViewReader<Value> reader, ViewRange range, Consistency consistency) {
+    private ViewQuery(ViewReader<Value> reader, ViewRange range, ViewReader.Options options) {
         this.reader = reader;
         this.range = range;
-        this.consistency = consistency;
+        this.options = options;
     }
 
     /** Returns a copy that selects the keys whose first parts are equal to these. */
@@ -81,17 +86,30 @@ public final class ViewQuery<Value> {
     }
 
     private ViewQuery<Value> with(byte[] prefix, byte[] from, byte[] until) {
-        return new ViewQuery<>(reader, new ViewRange(prefix, from, until, range.isDescending()), consistency);
+        return new ViewQuery<>(reader, new ViewRange(prefix, from, until, range.isDescending()), options);
     }
 
     /** Returns a copy that starts with the highest key. The bounds keep their meaning. */
     public ViewQuery<Value> descending() {
-        return new ViewQuery<>(reader, new ViewRange(range.prefix(), range.from(), range.until(), true), consistency);
+        return new ViewQuery<>(reader, new ViewRange(range.prefix(), range.from(), range.until(), true), options);
     }
 
     /** Returns a copy that reads each group at this level. A token comes from {@link ClusterSharding#token}. */
     public ViewQuery<Value> withConsistency(Consistency level) {
-        return new ViewQuery<>(reader, range, Objects.requireNonNull(level));
+        return new ViewQuery<>(
+                reader, range, new ViewReader.Options(Objects.requireNonNull(level), options.onSkipped()));
+    }
+
+    /**
+     * Returns a copy that omits the entities whose rows cannot be computed, instead of failing. It still prefers a replica that has all
+     * rows, and fails if a group has more than {@value #MAX_SKIPPED_ENTITIES} such entities. Needs protocol version 6.
+     *
+     * @param onSkipped receives their ids, if there are any, before each page or count completes. Their keys are unknown, so it gets all of
+     *     them, whatever the query selects. If it throws, the query fails
+     */
+    public ViewQuery<Value> skipFailed(Consumer<Set<String>> onSkipped) {
+        return new ViewQuery<>(
+                reader, range, new ViewReader.Options(options.level(), Objects.requireNonNull(onSkipped)));
     }
 
     /** Reads the first page; see {@link #page(int, Optional, Duration)}. */
@@ -114,12 +132,12 @@ public final class ViewQuery<Value> {
         }
         ViewRange rest =
                 cursor.map(text -> range.following(reader.keys(), text)).orElse(range);
-        return reader.page(rest, limit, consistency, timeout);
+        return reader.page(rest, limit, options, timeout);
     }
 
     /** Counts the rows, in a time that grows with their number. */
     public CompletionStage<Long> count(Duration timeout) {
-        return reader.count(range, consistency, timeout);
+        return reader.count(range, options, timeout);
     }
 
     /**

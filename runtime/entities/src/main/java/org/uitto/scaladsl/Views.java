@@ -3,6 +3,7 @@ package org.uitto.scaladsl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.scaladsl.Source;
 import org.apache.pekko.util.Timeout;
@@ -91,6 +92,12 @@ public final class Views {
         /** Reads each group at this level. */
         public Query<Value> withConsistency(Consistency level) {
             return new Query<>(delegate.withConsistency(level));
+        }
+
+        /** Omits the entities whose rows cannot be computed, and passes their ids to {@code onSkipped}. */
+        public Query<Value> skipFailed(Consumer<scala.collection.immutable.Set<String>> onSkipped) {
+            return new Query<>(delegate.skipFailed(
+                    ids -> onSkipped.accept(CollectionConverters.asScala(ids).toSet())));
         }
 
         /** Reads the page that follows a cursor, or the first. */

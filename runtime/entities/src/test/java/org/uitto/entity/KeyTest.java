@@ -12,6 +12,12 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -64,7 +70,21 @@ class KeyTest {
                 LocalDateTime.MIN,
                 LocalDateTime.MAX,
                 Duration.ofNanos(-1),
-                Duration.ZERO);
+                Duration.ZERO,
+                Year.of(-1),
+                Year.of(2026),
+                YearMonth.of(2025, 12),
+                YearMonth.of(2026, 3),
+                MonthDay.of(2, 29),
+                MonthDay.of(3, 1),
+                OffsetTime.MIN,
+                OffsetTime.parse("00:30+02:00"),
+                OffsetTime.parse("00:00Z"),
+                OffsetTime.MAX,
+                Period.of(-1, -1, 3),
+                Period.ofDays(-1),
+                Period.ofDays(40),
+                Period.ofMonths(1));
 
         for (int i = 0; i < ascending.size(); i++) {
             Object part = ascending.get(i);
@@ -115,6 +135,9 @@ class KeyTest {
             assertEquals(Key.of(5), Key.of(five));
         }
         assertEquals(Key.of(new BigDecimal("0.1"), 0), Key.of(0.1, -0.0));
+        assertEquals(
+                Key.of("UTC", Period.ofYears(1), OffsetTime.parse("10:00Z")),
+                Key.of(ZoneId.of("UTC"), Period.ofMonths(12), OffsetTime.parse("12:00+02:00")));
         assertEquals(Key.of("MONDAY", "c"), Key.of(DayOfWeek.MONDAY, 'c'));
         assertEquals(Key.of(Instant.EPOCH), Key.of(Instant.EPOCH.atOffset(ZoneOffset.ofHours(2))));
     }

@@ -246,7 +246,7 @@ class ViewsTest {
         cluster.nodes().forEach(cluster::restart);
         cluster.world().runUntil(() -> calls.get() > ids.size(), TIMEOUT);
         var failure = assertInstanceOf(
-                ViewUnavailable.class, failureOf(query(counting).count(TIMEOUT)));
+                ViewUnavailable.class, failureOf(query(counting).count(Duration.ofSeconds(1))));
         assertTrue(failure.isBuilding() && failure.toString().contains(" %"), failure::toString);
 
         int percent = statusOn(node).builtPercent();
@@ -256,8 +256,7 @@ class ViewsTest {
         cluster.world().runFor(Duration.ofMillis(700));
 
         assertTrue(statusOn(node).builtPercent() >= percent);
-        cluster.world().runFor(Duration.ofSeconds(30));
-        assertEquals(ids.size(), cluster.join(query(counting).count(TIMEOUT)));
+        assertEquals(ids.size(), cluster.join(query(counting).count(Duration.ofSeconds(40))));
     }
 
     @Test
@@ -279,7 +278,7 @@ class ViewsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFunctionThatChangedWithoutANewVersionFailsItsQueriesUntilItHasOne(boolean isOnDisk) {
+    void aViewHasTheRowsOfItsPresentFunctionAfterAChangeWithoutAVersionAndAfterItsRollback(boolean isOnDisk) {
         start(isOnDisk, LAST);
         cluster.write(IDS, "word");
         cluster.snapshot();
@@ -288,12 +287,22 @@ class ViewsTest {
 
         deploy(byLastLine(1, line -> "other"));
 
-        assertUnavailable(LAST, "Raise the version");
-        assertTrue(statusOn(cluster.leader()).text().contains("Raise the version"));
+        assertEquals(IDS, idsIn(query(LAST).prefix("other")));
+        cluster.write(IDS.subList(0, 5), "word");
+        cluster.snapshot();
 
-        View<Lines, String> raised = byLastLine(2, line -> "other");
-        deploy(raised);
-        assertEquals(IDS, idsIn(query(raised).prefix("other")));
+        for (NodeId node : cluster.nodes()) {
+            cluster.views.put(node, new View<?, ?>[] {LAST});
+            cluster.restart(node);
+            cluster.settle();
+            assertEquals(List.of(), obstaclesOn(node));
+        }
+        for (NodeId node : cluster.nodes()) {
+            assertEquals(
+                    IDS.size(),
+                    idsIn(cluster.on(node).query(LAST).prefix("word")).size());
+            assertEquals(Optional.empty(), statusOn(node).problem());
+        }
     }
 
     @ParameterizedTest
@@ -393,11 +402,8 @@ class ViewsTest {
         cluster.nodes().forEach(node -> cluster.views.put(node, changed));
         cluster.nodes().forEach(cluster::restart);
 
-        Throwable failure;
-        do {
-            failure = failureOf(query(LAST).prefix("rare").count(TIMEOUT));
-        } while (!(failure instanceof ViewUnavailable view) || view.isBuilding());
-        assertTrue(failure.toString().contains("Raise the version"), failure::toString);
+        assertEquals(0, firstAnswerOf(query(LAST).prefix("rare")));
+        assertEquals(1, firstAnswerOf(query(LAST).prefix("new")));
     }
 
     private long firstAnswerOf(ViewQuery<?> query) {
@@ -616,10 +622,11 @@ class ViewsTest {
     @ValueSource(booleans = {false, true})
     void aFunctionThatThrowsDisablesOnlyItsViewUntilTheEntityChanges(boolean isOnDisk) {
         View<Lines, String> failing = byLastLine(2, line -> line.substring(3));
-        start(isOnDisk, failing, LAST);
+        start(isOnDisk, LAST);
         cluster.write(IDS, "word");
 
         assertEquals(List.of(2), cluster.write(List.of("id-10"), "a"));
+        deploy(failing, LAST);
         for (int i = 0; i < 2; i++) {
             assertUnavailable(failing, "entity \"id-10\" cannot be computed: java.lang.StringIndexOutOfBounds");
             assertEquals(IDS, idsIn(query(LAST)));

@@ -10,6 +10,11 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,6 +60,11 @@ final class KeyParser {
             new Kind(LocalTime.class, "a time of day", LocalTime::parse),
             new Kind(LocalDateTime.class, "a local time", LocalDateTime::parse),
             new Kind(Duration.class, "a duration", Duration::parse),
+            new Kind(Year.class, "a year", Year::parse),
+            new Kind(YearMonth.class, "a year and month", YearMonth::parse),
+            new Kind(MonthDay.class, "a month and day", MonthDay::parse),
+            new Kind(OffsetTime.class, "a time of day with an offset", OffsetTime::parse),
+            new Kind(Period.class, "a period", Period::parse),
             new Kind(String.class, "a string", text -> text));
 
     private final ViewQuery<?> all;

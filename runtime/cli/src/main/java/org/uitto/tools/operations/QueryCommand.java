@@ -42,6 +42,9 @@ public final class QueryCommand extends ScanCommand {
     /** A count takes as long as it has rows. Each of its reads still fails if a group is unavailable. */
     private static final Duration TIMEOUT = Duration.ofHours(1);
 
+    /** Limits the wait for a view that is being built, whose progress the error then shows. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(30);
+
     @Parameters(
             index = "1",
             arity = "0..1",
@@ -95,7 +98,7 @@ public final class QueryCommand extends ScanCommand {
             return single(viewsOf(system));
         }
         ViewQuery<StoredValue> all = ClusterSharding.get(system)
-                .query(key, view, TIMEOUT)
+                .query(key, view, FIRST_TIMEOUT)
                 .toCompletableFuture()
                 .join();
         ViewQuery<StoredValue> query = select(all);

@@ -158,26 +158,29 @@ public record ReadinessCheck(
                         : seenBy(known.group(), replica));
     }
 
-    /** Waits for the views that another member serves, because a rolling restart would stop that one next. */
+    /**
+     * Waits for the views that the replica had before, and for those that another member serves, because a rolling update would stop that
+     * one next. A problem that all members have keeps none from being ready.
+     */
     private CompletionStage<ReplicaReadiness> ofViews(ReplicaStatus replica) {
         GroupStatus own = replica.group();
-        List<ViewStatus> building = replica.views().stream()
-                .filter(view -> view.builtPercent() < 100 && view.problem().isEmpty())
-                .toList();
+        List<ViewStatus> missing =
+                replica.views().stream().filter(view -> !view.isServed()).toList();
         List<CompletionStage<List<ViewStatus>>> ofPeers = own.configuration().members().keySet().stream()
-                .filter(node -> !building.isEmpty() && !node.equals(own.node()))
+                .filter(node -> !missing.isEmpty() && !node.equals(own.node()))
                 .flatMap(node -> contactOf(own, node).stream())
                 .map(contact -> adminClient
                         .status(own.group(), contact, false, timeout)
                         .handle((peer, failure) -> peer == null ? List.<ViewStatus>of() : peer.views()))
                 .toList();
         return StageResults.all(ofPeers)
-                .thenApply(peers -> building.stream()
-                        .filter(view -> peers.stream()
-                                .flatMap(List::stream)
-                                .anyMatch(other -> other.builtPercent() == 100
-                                        && other.name().equals(view.name())
-                                        && other.version() == view.version()))
+                .thenApply(peers -> missing.stream()
+                        .filter(view -> (view.isRebuilding() && view.problem().isEmpty())
+                                || peers.stream()
+                                        .flatMap(List::stream)
+                                        .anyMatch(other -> other.isServed()
+                                                && other.name().equals(view.name())
+                                                && other.version() == view.version()))
                         .findFirst()
                         .map(view -> notReady(own, view.text() + "."))
                         .orElse(ReplicaReadiness.READY));

@@ -155,11 +155,11 @@ class RocksViewsTest {
             ViewQuery<Summary> query = start(configured).query(configured);
             assertEquals(ids, idsIn(query));
             setting.complete("other");
-            waitAtMost(TIMEOUT)
-                    .untilAsserted(() -> assertTrue(assertThrows(CompletionException.class, () -> idsIn(query))
-                            .toString()
-                            .contains("Raise the version")));
-            CompletionStage<List<Boolean>> recovered = query.source(TIMEOUT)
+            waitAtMost(TIMEOUT).untilAsserted(() -> assertEquals(ids, idsIn(query.prefix("other"))));
+            View<String, Summary> unknown = View.of(KEY, "unknown", 1, (id, name) -> List.of());
+            CompletionStage<List<Boolean>> recovered = ClusterSharding.get(node())
+                    .query(unknown)
+                    .source(TIMEOUT)
                     .map(row -> false)
                     .recover(ViewUnavailable.class, () -> true)
                     .runWith(Sink.<Boolean>seq(), node());
@@ -183,10 +183,11 @@ class RocksViewsTest {
 
         try {
             ViewQuery<Summary> query = start(changed).query(changed);
-            assertInstanceOf(
-                    ViewUnavailable.class,
-                    assertThrows(CompletionException.class, () -> join(query.count(TIMEOUT)))
-                            .getCause());
+            waitAtMost(TIMEOUT)
+                    .untilAsserted(() -> assertInstanceOf(
+                            ViewUnavailable.class,
+                            assertThrows(CompletionException.class, () -> join(query.count(Duration.ofSeconds(1))))
+                                    .getCause()));
         } finally {
             key.complete("");
         }
@@ -235,12 +236,9 @@ class RocksViewsTest {
         return systems.get(systems.size() - 1);
     }
 
-    /** Waits until the view is built, which a query does for only a second. */
     private ClusterSharding startWithRows(int count) throws IOException {
         ClusterSharding sharding = start(BY_NAME);
-        waitAtMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> join(sharding.query(BY_NAME).count(TIMEOUT)) == count);
+        assertEquals(count, join(sharding.query(BY_NAME).count(TIMEOUT)));
         return sharding;
     }
 

@@ -28,8 +28,8 @@ import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.entity.internal.storage.ViewIndex;
 import org.uitto.entity.internal.timers.EntityTimers;
+import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewFunctions;
-import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
@@ -137,7 +137,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     + ". Its group has an earlier version, so nothing was persisted."
                     + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
         } else if (command instanceof Import || (activatedBy(command) != null && !(command instanceof Ring))) {
-            ViewIndex.requireWithinLimits(entities, own.state());
+            ViewIndex.requireValidRows(entities, own.state());
         }
         Decision<EntityEvent, EntityTable> decision = events.withEndOfLife(own)
                 .withGrowth(() ->
@@ -163,8 +163,10 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public Decision<EntityEvent, EntityTable> read(EntityTable entities, EntityCommand<Command> command) {
         splits.requireNotFenced(command, EntityEnvelopes.addresseeOf(command));
-        if (command instanceof ViewRequest<Command> request) {
-            var result = ViewIndex.query(key, entities, splits.readableUpTo(entities, request.endSlice()), request);
+        ExtendedViewRequest<Command> request = ExtendedViewRequest.of(command);
+        if (request != null) {
+            var result = ViewIndex.query(
+                    key, entities, splits.readableUpTo(entities, request.basic().endSlice()), request);
             return Decision.of(
                     entities, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), new DeferredReply(result))));
         }
@@ -227,7 +229,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     .handle(entities, rebuild);
         } else if (command instanceof EntityRecovery.Recover<Command> recover) {
             return Objects.requireNonNull(recovery).handle(entities, recover);
-        } else if (command instanceof ViewRequest) {
+        } else if (ExtendedViewRequest.of(command) != null) {
             throw new IllegalArgumentException("A view is queried with a read, not with a command");
         }
         splits.requireUnsplit(entities);

@@ -4,12 +4,19 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
@@ -18,6 +25,7 @@ import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
@@ -27,17 +35,24 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.ReplicationException.ViewUnavailable;
 
 /** Reads a view from all groups of its entity type, and merges their rows. Thread-safe. */
 public final class ViewReader<Value> {
-    /** A query waits this long for a view that is being built, which spares small ones the error after each start. */
-    private static final Duration BUILD_WAIT = Duration.ofSeconds(1);
+    /** The delay before a view that is being built is queried again. It doubles up to the maximum. */
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(25);
 
-    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(400);
 
     /** A group is asked for its expected share of a page and this many standard deviations, so that a second round is rare. */
     private static final int SPARE_DEVIATIONS = 3;
+
+    /**
+     * The settings of a query that select no rows.
+     *
+     * @param onSkipped receives the failed entities; null if one of them fails the query
+     */
+    public record Options(Consistency level, @Nullable Consumer<Set<String>> onSkipped) {}
 
     private final EntityTypeRouter router;
     private final EntityTypeKey<?> key;
@@ -77,7 +92,10 @@ public final class ViewReader<Value> {
     public static CompletionStage<ViewReader<StoredValue>> named(
             EntityTypeRouter router, EntityTypeKey<?> key, String name, Duration timeout) {
         return new ViewReader<>(router, key, name, ViewRequest.LATEST, Function.identity())
-                .run(Consistency.local(), timeout, attempt -> attempt.ask(attempt.groups.get(0), ViewRange.ALL, 1))
+                .run(
+                        new Options(Consistency.local(), null),
+                        timeout,
+                        attempt -> attempt.ask(attempt.groups.get(0), ViewRange.ALL, 1))
                 .thenApply(reply -> new ViewReader<>(router, key, name, reply.version(), Function.identity()));
     }
 
@@ -85,79 +103,123 @@ public final class ViewReader<Value> {
         return keys;
     }
 
-    public CompletionStage<ViewPage<Value>> page(ViewRange range, int limit, Consistency level, Duration timeout) {
-        return run(level, timeout, attempt -> attempt.page(range, limit, new ArrayList<>(), 1));
+    public CompletionStage<ViewPage<Value>> page(ViewRange range, int limit, Options options, Duration timeout) {
+        return run(options, timeout, attempt -> attempt.page(range, limit, new ArrayList<>(), 1));
     }
 
-    public CompletionStage<Long> count(ViewRange range, Consistency level, Duration timeout) {
+    public CompletionStage<Long> count(ViewRange range, Options options, Duration timeout) {
         ViewRange ascending = new ViewRange(range.prefix(), range.from(), range.until(), false);
         return run(
-                level,
+                options,
                 timeout,
                 attempt -> attempt.inAllGroups(group -> attempt.count(group, ascending, 0))
                         .thenApply(counts ->
                                 counts.stream().mapToLong(Long::longValue).sum()));
     }
 
-    private <T> CompletionStage<T> run(
-            Consistency level, Duration timeout, Function<Attempt, CompletionStage<T>> query) {
-        Duration half = timeout.dividedBy(2);
+    private <T> CompletionStage<T> run(Options options, Duration timeout, Function<Attempt, CompletionStage<T>> query) {
         Deadline deadline = Deadline.in(router.node().system(), timeout);
-        Deadline lastRetry = Deadline.in(router.node().system(), half.compareTo(BUILD_WAIT) < 0 ? half : BUILD_WAIT);
         CompletableFuture<T> result = new CompletableFuture<>();
         new Runnable() {
+            private Duration delay = FIRST_RETRY_DELAY;
+            private @Nullable Throwable lastRefusal;
+
             @Override
             public void run() {
                 router.ask(
                                 deadline.remaining(),
-                                (layout, remaining) -> query.apply(new Attempt(layout, level, deadline)))
+                                (layout, remaining) -> new Attempt(layout, options, deadline).run(query))
                         .whenComplete((value, failure) -> {
                             if (failure == null) {
                                 result.complete(value);
-                            } else if (isBuilding(failure)
-                                    && lastRetry.remaining().compareTo(RETRY_DELAY) > 0) {
-                                router.node().schedule(RETRY_DELAY, this);
                             } else {
-                                result.completeExceptionally(StageFailures.causeOf(failure));
+                                onFailure(StageFailures.causeOf(failure));
                             }
                         });
             }
+
+            private void onFailure(Throwable cause) {
+                if (cause instanceof ViewUnavailable view
+                        && view.isBuilding()
+                        && deadline.remaining().compareTo(delay) > 0) {
+                    Duration pause = delay;
+                    lastRefusal = cause;
+                    delay = delay.compareTo(MAX_RETRY_DELAY) < 0 ? delay.multipliedBy(2) : delay;
+                    router.node().schedule(pause, this);
+                } else {
+                    result.completeExceptionally(
+                            cause instanceof TimeoutException && lastRefusal != null ? lastRefusal : cause);
+                }
+            }
         }.run();
         return result;
-    }
-
-    private static boolean isBuilding(Throwable failure) {
-        return StageFailures.causeOf(failure) instanceof ReplicationException.ViewUnavailable view && view.isBuilding();
     }
 
     /** The requests of a query with one layout. A split makes it start again. */
     private final class Attempt {
         private final GroupLayout layout;
         private final List<SliceRange> groups;
-        private final Consistency level;
+        private final Options options;
+        private final Set<String> skipped = new ConcurrentSkipListSet<>();
+        private final Set<SliceRange> groupsWithFailures = ConcurrentHashMap.newKeySet();
         private final Deadline deadline;
 
-        Attempt(GroupLayout layout, Consistency level, Deadline deadline) {
+        Attempt(GroupLayout layout, Options options, Deadline deadline) {
             this.layout = layout;
             this.groups = layout.ranges();
-            this.level = level;
+            this.options = options;
             this.deadline = deadline;
         }
 
+        <T> CompletionStage<T> run(Function<Attempt, CompletionStage<T>> query) {
+            Consumer<Set<String>> onSkipped = options.onSkipped;
+            return onSkipped == null
+                    ? query.apply(this)
+                    : query.apply(this).thenApply(result -> {
+                        if (!skipped.isEmpty()) {
+                            onSkipped.accept(Collections.unmodifiableSet(skipped));
+                        }
+                        return result;
+                    });
+        }
+
+        /** Skips failed entities only after no replica has been able to serve all. */
         CompletionStage<ViewReply> ask(SliceRange group, ViewRange range, int limit) {
+            if (options.onSkipped == null) {
+                return send(group, range, limit, false);
+            } else if (groupsWithFailures.contains(group)) {
+                return send(group, range, limit, true).thenApply(reply -> {
+                    skipped.addAll(reply.skipped());
+                    return reply;
+                });
+            }
+            return send(group, range, limit, false).exceptionallyCompose(failure -> {
+                if (!(StageFailures.causeOf(failure) instanceof ViewUnavailable view) || view.isBuilding()) {
+                    return CompletableFuture.failedFuture(failure);
+                }
+                groupsWithFailures.add(group);
+                return ask(group, range, limit);
+            });
+        }
+
+        private CompletionStage<ViewReply> send(SliceRange group, ViewRange range, int limit, boolean skipsFailed) {
             return router.node()
                     .query(
                             group.groupOf(key),
-                            EntityTypeRouter.consistencyIn(layout, group.number(), level),
-                            replyTo -> new ViewRequest<>(
-                                    name,
-                                    version,
-                                    group.endSlice(),
-                                    range.lowest(),
-                                    range.end(),
-                                    range.isDescending(),
-                                    limit,
-                                    replyTo),
+                            EntityTypeRouter.consistencyIn(layout, group.number(), options.level),
+                            replyTo -> {
+                                var basic = new ViewRequest<>(
+                                        name,
+                                        version,
+                                        group.endSlice(),
+                                        range.lowest(),
+                                        range.end(),
+                                        range.isDescending(),
+                                        limit,
+                                        replyTo);
+                                var extended = new ExtendedViewRequest<>(basic, skipsFailed);
+                                return extended.hasOptions() ? extended : basic;
+                            },
                             deadline.remaining());
         }
 
@@ -209,8 +271,7 @@ public final class ViewReader<Value> {
         }
 
         private ViewRow<Value> decode(ViewReply.Row row) {
-            return new ViewRow<>(
-                    ViewKeys.entityIdOf(row.position(), 0), ViewKeys.keyOf(row.position()), values.apply(row.value()));
+            return new ViewRow<>(row.entityId(), ViewKeys.keyOf(row.position()), values.apply(row.value()));
         }
     }
 }

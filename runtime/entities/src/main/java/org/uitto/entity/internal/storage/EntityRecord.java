@@ -84,12 +84,16 @@ public class EntityRecord {
     final EntityRows viewRows(String entityId, ViewFunctions functions) {
         EntityRows rows = viewRows;
         if (rows == null) {
-            rows = this instanceof FailedEntityRecord
-                    ? functions.failed(entityId, "it has failed on this node; see UittoEntityFailed")
-                    : functions.rowsOfStored(entityId, () -> serialized(functions.codec()));
+            rows = computeViewRows(entityId, functions);
             viewRows = rows;
         }
         return rows;
+    }
+
+    final EntityRows computeViewRows(String entityId, ViewFunctions functions) {
+        return this instanceof FailedEntityRecord
+                ? functions.failed(entityId, "it has failed on this node; see UittoEntityFailed")
+                : functions.rowsOfStored(entityId, () -> serialized(functions.codec()));
     }
 
     /** Returns the approximate size of the rows that have been computed. */

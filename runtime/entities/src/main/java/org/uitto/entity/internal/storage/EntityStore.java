@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.view.ViewFunctions;
@@ -48,7 +47,7 @@ public final class EntityStore implements StateStore<EntityTable> {
     private @Nullable DiskStore current;
 
     /** That of the latest state; null for a type without views. */
-    private @Nullable ViewIndex index;
+    private volatile @Nullable ViewIndex index;
 
     private boolean hasOpenedCheckpoint;
 
@@ -80,7 +79,7 @@ public final class EntityStore implements StateStore<EntityTable> {
             return table;
         }
         closeViews();
-        index = new ViewIndex(key, views, context, setup(), table);
+        index = new ViewIndex(key, views, context, host, table);
         return table.trackedFrom(new RecordChange(index));
     }
 
@@ -96,17 +95,13 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     @Override
-    public byte[] checksumsOfViews(EntityTable table, boolean isForReplicas) {
-        return context.hasFifthVersion() ? checksumsOf(table, isForReplicas) : new byte[0];
-    }
-
-    private byte[] checksumsOf(EntityTable table, boolean includesStates) {
+    public byte[] checksumsOfViews(EntityTable table) {
         try {
-            return views.views().isEmpty() || table.isOnDisk()
+            return views.views().isEmpty() || table.isOnDisk() || !context.hasFifthVersion()
                     ? new byte[0]
-                    : new ViewChecksums(views.codec()).of(table, views, includesStates);
+                    : new ViewChecksums(views.codec()).of(table, views);
         } catch (Throwable e) {
-            ApplicationExceptionPolicy.contain(e); // A class that rejects its bytes must not prevent a snapshot.
+            ApplicationExceptionPolicy.contain(e); // A class that rejects its bytes must not prevent a comparison.
             return new byte[0];
         }
     }
@@ -126,11 +121,18 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     @Override
-    public void checkViews(EntityTable table, byte[] checksums) {
-        context.system().dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> {
-            byte[] own = checksumsOf(table, false);
-            setup().replica().execute(() -> compareViews(own, checksums, "the process that took its snapshot"));
-        });
+    public byte[] builtViews() {
+        ViewIndex latest = index;
+        return latest == null || usesDisk || !context.hasFifthVersion()
+                ? new byte[0]
+                : ViewChecksums.naming(latest.builtViews());
+    }
+
+    @Override
+    public void restoreBuiltViews(byte[] built) {
+        if (index != null) {
+            index.onBuiltBefore(ViewChecksums.viewsIn(built));
+        }
     }
 
     @Override

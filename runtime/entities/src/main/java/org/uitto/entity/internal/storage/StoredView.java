@@ -11,8 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.entity.internal.view.ViewFunctions;
@@ -32,7 +35,7 @@ import org.uitto.store.internal.rows.RowKey;
 final class StoredView {
     private static final int MAX_KEYS_PER_STEP = 1_000;
     private static final int MAX_SORTED_CHANGES = 100_000;
-    private static final String OWN_STORE = "this node's disk store";
+    private static final Logger LOG = LoggerFactory.getLogger(StoredView.class);
 
     /** The present rows of an entity, in this view and possibly others. */
     record Update(int slice, String entityId, EntityRows rows) {}
@@ -59,6 +62,9 @@ final class StoredView {
 
     /** Whether all stored rows are known to come from {@link #code}. */
     private boolean isOfCode = true;
+
+    /** Whether the check has found rows that the function does not return. */
+    private boolean hasChanged;
 
     private RowKey next = EntityKeys.ENTITY.first(0);
 
@@ -93,6 +99,7 @@ final class StoredView {
                         && Arrays.equals(code, Arrays.copyOfRange(progress, Integer.BYTES, progress.length)));
         state.isReady = isOfCode && builtSlices == EntityTypeKey.SLICES;
         state.builtSlices = builtSlices;
+        state.wasBuilt = builtSlices == EntityTypeKey.SLICES;
         state.checkedSlices = builtSlices == EntityTypeKey.SLICES ? 0 : -1;
         uncheckedEnd = builtSlices;
         next = EntityKeys.ENTITY.first(builtSlices % EntityTypeKey.SLICES);
@@ -135,11 +142,28 @@ final class StoredView {
         return updates;
     }
 
+    /** Stores the rows of those entities for which {@code rowsOf} no longer fails, and returns whether there were any. */
+    boolean retry(List<String> entityIds, BiFunction<String, EntityRecord, EntityRows> rowsOf) {
+        List<Update> updates = new ArrayList<>();
+        for (String id : entityIds) {
+            int slice = store.key.sliceOf(id);
+            byte[] key = EntityKeys.of(EntityKeys.ENTITY, slice, id).toStoreKey();
+            store.copy
+                    .read(view -> Optional.ofNullable(view.get(key)))
+                    .map(value -> store.codec.decode(id, value, false).record)
+                    .map(record -> rowsOf.apply(id, record))
+                    .filter(rows -> rows.failureIn(keys) == null)
+                    .ifPresent(rows -> updates.add(new Update(slice, id, rows)));
+        }
+        store(updates);
+        return !updates.isEmpty();
+    }
+
     private void store(List<Update> updates) {
         if (!updates.isEmpty()) {
             store.copy.write(batch -> write(updates, batch));
         }
-        if (updates.stream().anyMatch(update -> isFailure(Arrays.asList(update.rows.keys())))) {
+        if (updates.stream().anyMatch(update -> update.rows.failureIn(keys) != null)) {
             state.failureCount.incrementAndGet();
         }
     }
@@ -152,11 +176,14 @@ final class StoredView {
             Update update = updates.get(i);
             if (!Arrays.equals(lists.get(i), encode(update.rows, (key, value) -> {}))) {
                 outdated.add(update);
-                if (!state.differsFrom(OWN_STORE) && !hasSameRows(keysIn(lists.get(i)), update.rows)) {
-                    state.onDifference(OWN_STORE);
+                if (!hasChanged && !hasSameRows(keysIn(lists.get(i)), update.rows)) {
+                    hasChanged = true;
+                    LOG.warn(
+                            "Rebuilding {}, because its function returns other rows than the disk store has. Raise the version whenever the function changes, and keep it deterministic.",
+                            state.view);
                 }
                 // The unchecked rows may differ too, and no query may run before a failure row is counted.
-                if (state.differsFrom(OWN_STORE) || isFailure(Arrays.asList(update.rows.keys()))) {
+                if (hasChanged || isFailure(Arrays.asList(update.rows.keys()))) {
                     isOfCode = false;
                     state.isReady = false;
                 }
@@ -194,6 +221,9 @@ final class StoredView {
             List<byte[]> entityKeys = entityKeysOf(some);
             List<byte @Nullable []> lists = store.copy.read(view -> view.getAll(entityKeys));
             for (int i = 0; i < some.size(); i++) {
+                if (some.get(i).rows.failureIn(keys) != null) {
+                    state.lastFailedWrite = store.writer.lastNumber();
+                }
                 byte[] oldList = lists.get(i);
                 byte[] list = replace(oldList, some.get(i).rows, changes);
                 if (!Arrays.equals(list, oldList)) {

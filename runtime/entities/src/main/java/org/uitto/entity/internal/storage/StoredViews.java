@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.entity.internal.view.ViewFunctions;
@@ -93,6 +94,11 @@ final class StoredViews {
                 .max(Comparator.<StoredView, Boolean>comparing(view -> !view.state.isReady)
                         .thenComparingInt(view -> view.state.builtSlices))
                 .ifPresent(StoredView::step);
+    }
+
+    /** See {@link StoredView#retry}. */
+    boolean retry(ViewState view, List<String> entityIds, BiFunction<String, EntityRecord, EntityRows> rowsOf) {
+        return maintained.stream().anyMatch(each -> each.state.equals(view) && each.retry(entityIds, rowsOf));
     }
 
     /** Notes an entity for the next {@link #write}. */

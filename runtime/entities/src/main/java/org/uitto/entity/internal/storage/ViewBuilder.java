@@ -51,6 +51,10 @@ final class ViewBuilder {
         isStopped = true;
     }
 
+    boolean isStopped() {
+        return isStopped;
+    }
+
     /** Returns why the building is paused, if it is. */
     Optional<String> shortage() {
         return shortage;
@@ -76,12 +80,18 @@ final class ViewBuilder {
                 slice++;
             }
         }
+        stepCount++;
+        boolean hasNewView = views.stream().anyMatch(view -> !view.wasBuilt);
         for (ViewState view : views) {
             view.isReady = slice >= endSlice;
+            view.wasBuilt |= view.isReady;
             view.builtSlices = view.isReady ? EntityTypeKey.SLICES : slice;
         }
         if (slice >= endSlice) {
             restOfSlice = null;
+            if (hasNewView && stepCount >= MIN_STEPS_FOR_SNAPSHOT) {
+                setup.requestSnapshot().run(); // It names the view, so that the next start waits for it.
+            }
         } else if (shortage.isPresent()) {
             after(SHORTAGE_PAUSE, this::stepOnHeap);
         } else {
@@ -116,7 +126,8 @@ final class ViewBuilder {
         }
     }
 
-    private void after(Duration delay, Runnable task) {
+    /** Runs a task on the replica's thread after a delay. */
+    void after(Duration delay, Runnable task) {
         system.scheduler().scheduleOnce(delay, () -> setup.replica().execute(task), system.executionContext());
     }
 }

@@ -44,11 +44,13 @@ final class ViewChecksums {
     /**
      * Blocks, on any thread. Omits a view with a failure row, because correcting its function needs no new version.
      *
-     * @param includesStates whether the other checksums may be of other states, as those of a divergent replica are
+     * <p>Computes the rows from the serialized states, because a serializer may return other classes or another order than it was given.
      */
-    byte[] of(EntityTable onHeap, ViewFunctions functions, boolean includesStates) throws KryoSerializationException {
+    byte[] of(EntityTable onHeap, ViewFunctions functions) throws KryoSerializationException {
         List<ViewKeys> views = functions.views().stream().map(ViewKeys::of).toList();
         long[] shared = new long[NUMBERS];
+        // Release 0.5 used the live states. To it, these values look like those of other schemas.
+        shared[VALUES + 1] = 1;
         long[][] sums = new long[views.size()][NUMBERS];
         boolean[] hasFailed = new boolean[views.size()];
         for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
@@ -59,10 +61,9 @@ final class ViewChecksums {
                 }
                 shared[ENTITIES] +=
                         StructuralChecksum.combine(StructuralChecksum.ofText(entity.getKey()), record.sequenceNr());
-                if (includesStates) {
-                    add(shared, STATES, record.serialized(codec));
-                }
-                EntityRows rows = record.viewRows(entity.getKey(), functions);
+                RestingValue state = record.serialized(codec);
+                add(shared, STATES, state);
+                EntityRows rows = functions.rowsOfStored(entity.getKey(), () -> state);
                 for (int row = 0, view = 0; row < rows.keys().length; row++) {
                     byte[] key = rows.keys()[row];
                     while (!views.get(view).contains(key)) {
@@ -96,6 +97,21 @@ final class ViewChecksums {
         }
         sums[index] = StructuralChecksum.combine(sums[index], canonical.hashOfBytes());
         sums[index + 1] = StructuralChecksum.combine(sums[index + 1], schemas);
+    }
+
+    /** Returns checksums that only name views, for a snapshot. Release 0.5 compares those, and finds that they are of other entities. */
+    static byte[] naming(List<ViewKeys> views) {
+        ByteBuffer bytes = ByteBuffer.allocate(views.size() * NUMBERS * Long.BYTES);
+        for (int i = 0; i < views.size(); i++) {
+            bytes.putLong((i * NUMBERS + VIEW_ID) * Long.BYTES, views.get(i).id());
+        }
+        return bytes.array();
+    }
+
+    static List<ViewKeys> viewsIn(byte[] checksums) {
+        return Arrays.stream(parse(checksums))
+                .map(view -> new ViewKeys((int) view[VIEW_ID]))
+                .toList();
     }
 
     /** Returns the views that have other rows for the same entities. */

@@ -13,14 +13,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.internal.view.EntityRows;
+import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.entity.internal.view.ViewKeys;
+import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
+import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.StoredValue;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -32,18 +35,19 @@ import org.uitto.replicated.internal.protocol.Rejection;
  * the replica's thread.
  */
 public final class ViewIndex {
-    private static final Logger LOG = LoggerFactory.getLogger(ViewIndex.class);
-    private static final String NEEDS_UPGRADE =
-            "needs protocol version 5. Update all nodes, then run \"uitto upgrade\"";
-
     /** The rows of the heap store at the cut of a split, for the new group. */
     private record Handover(SliceRange slices, ViewRows rows, int builtSlices) {}
 
+    final ViewFunctions functions;
+
+    /** Null for the heap store. */
+    final @Nullable DiskStore store;
+
     private final EntityTypeKey<?> key;
-    private final ViewFunctions functions;
+
     private final StateMachineContext context;
     private final StateStore.Setup setup;
-    private final @Nullable DiskStore store;
+    private final EntityStore.Host host;
     private final List<ViewState> views;
 
     /** Null until the group has protocol version 5, and after {@link #close}. */
@@ -58,24 +62,40 @@ public final class ViewIndex {
     private @Nullable Handover inherited;
     private volatile @Nullable Handover handover;
     private long trimmedBy = -1;
-    private boolean isSearching;
-    private boolean isSearchDue = true;
+    private List<ViewFailures> failures = List.of();
+    private boolean haveRowsChanged;
 
     ViewIndex(
             EntityTypeKey<?> key,
             ViewFunctions functions,
             StateMachineContext context,
-            StateStore.Setup setup,
+            EntityStore.Host host,
             EntityTable initial) {
         this.key = key;
         this.functions = functions;
         this.context = context;
-        this.setup = setup;
+        this.setup = Objects.requireNonNull(context.storage());
+        this.host = host;
         this.unwritten = new UnwrittenRows(key);
         this.store = initial.isOnDisk() ? initial.disk().store() : null;
         this.views =
                 store == null ? functions.views().stream().map(ViewState::new).toList() : store.views.states();
         this.inherited = initial.lastChange() == null ? null : initial.lastChange().index.handover;
+        if (initial.count() == 0) { // Without a snapshot, any view may be an earlier one.
+            views.forEach(view -> view.wasBuilt = true);
+        }
+    }
+
+    /** Thread-safe. */
+    List<ViewKeys> builtViews() {
+        return views.stream()
+                .filter(view -> view.wasBuilt)
+                .map(view -> view.keys)
+                .toList();
+    }
+
+    void onBuiltBefore(List<ViewKeys> built) {
+        views.stream().filter(view -> built.contains(view.keys)).forEach(view -> view.wasBuilt = true);
     }
 
     /** Catches up with the committed state. */
@@ -95,14 +115,21 @@ public final class ViewIndex {
             handover = null;
         }
         if (store != null && table.disk().indexes().trimmedBy() > trimmedBy) {
+            // The unwritten rows of a retry may have hidden a failure row of these writes.
+            views.stream()
+                    .filter(view -> view.lastFailedWrite > trimmedBy)
+                    .forEach(view -> view.failureCount.incrementAndGet());
+            haveRowsChanged = true;
             trimmedBy = table.disk().indexes().trimmedBy();
             unwritten = new UnwrittenRows(key);
             for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
                 table.disk().changesIn(slice).forEach((id, change) -> put(id, change.record));
             }
         }
-        isSearchDue |= isCut;
-        searchFailures();
+        for (ViewFailures each : failures) {
+            each.proceed(haveRowsChanged || isCut);
+        }
+        haveRowsChanged = false;
     }
 
     private void consumeChanges() {
@@ -128,8 +155,12 @@ public final class ViewIndex {
             views.forEach(view -> view.builtSlices = builtSlices);
         }
         inherited = null;
-        builder = new ViewBuilder(this, views, context.system(), setup);
-        builder.start(store);
+        ViewBuilder started = new ViewBuilder(this, views, context.system(), setup);
+        builder = started;
+        failures = views.stream()
+                .map(view -> new ViewFailures(this, view, started, setup, host))
+                .toList();
+        started.start(store);
     }
 
     EntityTable committed() {
@@ -151,45 +182,28 @@ public final class ViewIndex {
                         .forEach(view -> view.failureCount.incrementAndGet());
             }
         }
-        isSearchDue = true;
+        haveRowsChanged = true;
     }
 
     /** Called after a step of the builder, which may have changed the stored rows. */
     void onStep() {
-        isSearchDue = true;
+        haveRowsChanged = true;
     }
 
-    /** Updates the failures that the status shows. A query does not rely on them. */
-    private void searchFailures() {
-        if (!isSearchDue || isSearching) {
-            return;
+    /** Returns the committed record of an entity; null if it has none, or only the disk store has it. */
+    @Nullable
+    EntityRecord recordOnHeap(String entityId) {
+        int slice = key.sliceOf(entityId);
+        if (store == null) {
+            return committed.find(slice, entityId);
         }
-        isSearchDue = false;
-        if (views.stream().noneMatch(ViewState::mayHaveFailures)) {
-            return;
-        }
-        long[] counts =
-                views.stream().mapToLong(view -> view.failureCount.get()).toArray();
-        CompletableFuture<?> search = read(committed.rangeOrAll(), source -> {
-            for (int i = 0; i < counts.length; i++) {
-                search(views.get(i), counts[i], source);
-            }
-            return true;
-        });
-        if (store != null) {
-            isSearching = true;
-            var unused = search.thenRun(() -> setup.replica().execute(() -> isSearching = false));
-        }
+        StoredEntity change = committed.disk().changesIn(slice).find(entityId);
+        return change == null ? null : change.record;
     }
 
-    private void search(ViewState view, long failureCount, ViewScan.Source source) {
-        String found = view.findFailure(source, functions.codec()).orElse(null);
-        if (found == null) {
-            view.cleanCount = failureCount;
-        } else if (view.failure == null) {
-            LOG.error("In {}, {} {}. See UittoViewFailed in docs/operate/runbook.md.", setup.group(), view.view, found);
-        }
-        view.failure = found;
+    /** Runs a query on all rows of the group; on another thread with the disk store. */
+    <T> CompletableFuture<T> read(Function<ViewScan.Source, T> query) {
+        return read(committed.rangeOrAll(), query);
     }
 
     private <T> CompletableFuture<T> read(SliceRange slices, Function<ViewScan.Source, T> query) {
@@ -207,7 +221,8 @@ public final class ViewIndex {
      * @return the reply or a {@link Rejection}; on another thread with the disk store
      */
     public static CompletionStage<?> query(
-            EntityTypeKey<?> key, EntityTable table, SliceRange slices, ViewRequest<?> request) {
+            EntityTypeKey<?> key, EntityTable table, SliceRange slices, ExtendedViewRequest<?> extended) {
+        ViewRequest<?> request = extended.basic();
         ViewIndex index = table.lastChange() == null ? null : table.lastChange().index;
         List<ViewState> all = index == null ? List.of() : index.views;
         Optional<ViewState> found = all.stream()
@@ -223,47 +238,69 @@ public final class ViewIndex {
                             + all.stream().map(each -> each.view).toList()));
         }
         index.onCommitted(table);
-        return index.query(found.get(), slices, request);
+        return index.query(found.get(), slices, extended);
     }
 
-    private CompletionStage<?> query(ViewState view, SliceRange slices, ViewRequest<?> request) {
+    private CompletionStage<?> query(ViewState view, SliceRange slices, ExtendedViewRequest<?> request) {
         // The version advances on another thread. Only with a builder do the rows have all committed changes.
         if (builder == null && (!setup.isVersionKnown().getAsBoolean() || context.hasFifthVersion())) {
             return completedFuture(refusal(ErrorCode.VIEW_BUILDING, view.view + " waits until its replica has joined"));
         } else if (builder == null) {
             // A replica without a state may not have received the group's version yet.
             ErrorCode code = committed.range() == null ? ErrorCode.VIEW_UNAVAILABLE : ErrorCode.VIEW_NEEDS_UPGRADE;
-            return completedFuture(refusal(code, view.view + " " + NEEDS_UPGRADE));
+            return completedFuture(refusal(code, view.view + " " + needsUpgrade(ProtocolVersion.FIFTH)));
+        } else if (request.hasOptions() && context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH) {
+            return completedFuture(refusal(
+                    ErrorCode.VIEW_NEEDS_UPGRADE,
+                    "this query of " + view.view + " " + needsUpgrade(ProtocolVersion.SIXTH)));
         } else if (view.hasDifference()) {
             return completedFuture(changed(view));
         } else if (!view.isReady) {
-            ErrorCode code = view.failure == null ? ErrorCode.VIEW_BUILDING : ErrorCode.VIEW_UNAVAILABLE;
+            ErrorCode code = view.failure == null || request.skipsFailed()
+                    ? ErrorCode.VIEW_BUILDING
+                    : ErrorCode.VIEW_UNAVAILABLE;
             return completedFuture(refusal(code, statusOf(view).text()));
         }
         boolean mayHaveFailures = view.mayHaveFailures();
         return this.<Object>read(slices, source -> {
-            if (view.hasDifference()) { // The check of the stored rows runs meanwhile.
-                return changed(view);
-            } else if (!view.isReady) {
+            if (!view.isReady) { // The check of the stored rows runs meanwhile.
                 return refusal(ErrorCode.VIEW_BUILDING, view.view + " is being built");
             }
-            Optional<String> failure = mayHaveFailures || view.mayHaveFailures()
-                    ? view.findFailure(source, functions.codec())
-                    : Optional.empty();
-            Object reply = failure.isPresent()
-                    ? refusal(ErrorCode.VIEW_UNAVAILABLE, view.view + " " + failure.get())
-                    : ViewScan.run(
-                            source,
-                            view.view.version(),
-                            view.keys.key(ViewKeys.Kind.ROW, request.from()),
-                            view.keys.key(ViewKeys.Kind.ROW, request.until()),
-                            request.isDescending(),
-                            Math.max(0, Math.min(request.limit(), ViewQuery.MAX_PAGE_ROWS)));
+            Object reply = scan(view, source, request, mayHaveFailures || view.mayHaveFailures());
             // A split may have ended while the scan waited for its thread.
             return store == null || store.views.hasRowsOf(slices)
                     ? reply
                     : slices.moved(key).rejection();
         });
+    }
+
+    private Object scan(
+            ViewState view, ViewScan.Source source, ExtendedViewRequest<?> request, boolean mayHaveFailures) {
+        int maxSkipped = request.skipsFailed() ? ViewQuery.MAX_SKIPPED_ENTITIES : 0;
+        List<ViewReply.Row> failed =
+                mayHaveFailures ? view.failureRows(source, new byte[0], maxSkipped + 1) : List.of();
+        if (failed.size() > maxSkipped) {
+            String excess = request.skipsFailed()
+                    ? ". More than " + maxSkipped + " entities have failed, which a query cannot skip"
+                    : "";
+            return refusal(
+                    ErrorCode.VIEW_UNAVAILABLE,
+                    view.view + " "
+                            + view.findFailure(source, functions.codec()).orElseThrow() + excess);
+        }
+        ViewRequest<?> basic = request.basic();
+        return ViewScan.run(
+                        source,
+                        view.view.version(),
+                        view.keys.key(ViewKeys.Kind.ROW, basic.from()),
+                        view.keys.key(ViewKeys.Kind.ROW, basic.until()),
+                        basic.isDescending(),
+                        Math.max(0, Math.min(basic.limit(), ViewQuery.MAX_PAGE_ROWS)))
+                .withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
+    }
+
+    private static String needsUpgrade(int version) {
+        return "needs protocol version " + version + ". Update all nodes, then run \"uitto upgrade\"";
     }
 
     private Rejection changed(ViewState view) {
@@ -275,22 +312,41 @@ public final class ViewIndex {
         return new Rejection(code, "In " + setup.group() + ", " + text + ".");
     }
 
-    /** Throws an {@link IllegalArgumentException} if a command has taken the rows of its entity beyond a limit. */
-    public static void requireWithinLimits(EntityTable before, EntityTable after) {
+    /** Throws an {@link IllegalArgumentException} if a command would disable a working view, or take its entity's rows beyond a limit. */
+    public static void requireValidRows(EntityTable before, EntityTable after) {
         RecordChange change = after.lastChange();
-        if (change == null || change.record == null || change.equals(before.lastChange())) {
-            return;
+        if (change != null
+                && change.record != null
+                && !change.equals(before.lastChange())
+                && change.index.context.hasFifthVersion()) {
+            change.index.requireValidRows(before, change.entityId, change.record);
         }
-        ViewIndex index = change.index;
-        String id = change.entityId;
-        String exceeded = change.record.viewRows(id, index.functions).exceededLimit();
-        if (exceeded != null && index.context.hasFifthVersion()) {
-            // An entity that was beyond the limit when the view was added keeps working.
-            EntityRecord earlier = before.find(index.key.sliceOf(id), id);
-            if (earlier == null || earlier.viewRows(id, index.functions).exceededLimit() == null) {
-                throw new IllegalArgumentException("Nothing was persisted, because " + exceeded + ".");
+    }
+
+    /** An entity that had the same fault before the command keeps working. */
+    private void requireValidRows(EntityTable before, String id, EntityRecord record) {
+        EntityRows own = record.viewRows(id, functions);
+        if (own.exceededLimit() != null && rowsIn(before, id).exceededLimit() == null) {
+            throw new IllegalArgumentException("Nothing was persisted, because " + own.exceededLimit() + ".");
+        }
+        for (ViewState view : views) {
+            RestingValue failure = own.failureIn(view.keys);
+            if (failure != null && isWorking(view) && rowsIn(before, id).failureIn(view.keys) == null) {
+                throw new IllegalArgumentException(
+                        "Nothing was persisted, because " + view.view + " cannot compute the new rows of entity \"" + id
+                                + "\": " + ViewState.reasonIn(StoredValue.of(failure), functions.codec())
+                                + ". Correct the command, or the view's function.");
             }
         }
+    }
+
+    private EntityRows rowsIn(EntityTable table, String id) {
+        EntityRecord record = table.find(key.sliceOf(id), id);
+        return record == null ? EntityRows.NONE : record.viewRows(id, functions);
+    }
+
+    private boolean isWorking(ViewState view) {
+        return (view.isReady || committed.count() == 0) && view.failure == null && !view.hasDifference();
     }
 
     /** Returns the approximate size of the rows of a record in the views of {@code table}. */
@@ -312,6 +368,9 @@ public final class ViewIndex {
     }
 
     List<ViewStatus> statuses() {
+        if (builder == null && committed.lastChange() != null) {
+            onCommitted(committed); // The protocol version may have advanced since the last entry.
+        }
         return views.stream().map(this::statusOf).toList();
     }
 
@@ -320,19 +379,22 @@ public final class ViewIndex {
         int doneSlices = view.checkedSlices < 0 ? view.builtSlices : view.checkedSlices;
         int percent = 100 * (doneSlices - slices.firstSlice()) / (slices.endSlice() - slices.firstSlice());
         ViewBuilder running = builder;
+        // A node must not become ready before it knows whether the view has failed.
+        boolean isBuilt = running != null && view.isReady && (!view.mayHaveFailures() || view.failure != null);
         return new ViewStatus(
                 key.name(),
                 view.view.name(),
                 view.view.version(),
-                running != null && view.isReady ? 100 : Math.max(0, Math.min(99, percent)),
+                isBuilt ? 100 : Math.max(0, Math.min(99, percent)),
                 running == null
-                        ? Optional.of(NEEDS_UPGRADE)
+                        ? Optional.of(needsUpgrade(ProtocolVersion.FIFTH))
                                 .filter(text -> committed.range() != null
                                         && setup.isVersionKnown().getAsBoolean()
                                         && !context.hasFifthVersion())
                         : Optional.ofNullable(view.failure)
                                 .or(() -> running.shortage().filter(text -> !view.isReady))
-                                .or(view::difference));
+                                .or(view::difference),
+                !isBuilt && view.wasBuilt && committed.count() > 0);
     }
 
     /** Stops building, and releases the rows. */

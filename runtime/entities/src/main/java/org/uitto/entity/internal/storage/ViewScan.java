@@ -69,7 +69,8 @@ final class ViewScan {
             }
         }
         scan.addRecentUpTo(isDescending ? from : until);
-        return new ViewReply(version, scan.count, scan.rows, scan.isStopped ? positionOf(scan.lastKey) : new byte[0]);
+        return new ViewReply(
+                version, scan.count, scan.rows, scan.isStopped ? positionOf(scan.lastKey) : new byte[0], List.of());
     }
 
     private boolean addRecentUpTo(byte[] end) {

@@ -1,5 +1,7 @@
 package org.uitto.entity.internal.storage;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -9,8 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.entity.View;
 import org.uitto.entity.internal.view.ViewKeys;
+import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
 
 /** The state of one view on one replica, apart from its rows. Thread-safe. */
 final class ViewState {
@@ -36,10 +40,16 @@ final class ViewState {
 
     volatile boolean isReady;
 
+    /** Whether this process, or the one that took its snapshot, has built the view. */
+    volatile boolean wasBuilt;
+
+    /** The number of the disk store's last write with a failure row; negative if none. */
+    volatile long lastFailedWrite = -1;
+
     /** Whether this process has computed or checked all stored rows. Rows from the same code are served before that. */
     volatile boolean isChecked;
 
-    /** Where rows were found that the function does not return, in words. Queries fail while there are any. */
+    /** The running replicas whose function returns other rows, in words. Queries fail while there are any. */
     private final Set<String> differingSources = new ConcurrentSkipListSet<>();
 
     ViewState(View<?, ?> view) {
@@ -62,10 +72,6 @@ final class ViewState {
         return !differingSources.isEmpty();
     }
 
-    boolean differsFrom(String source) {
-        return differingSources.contains(source);
-    }
-
     Optional<String> difference() {
         return differingSources.stream().findFirst().map(ViewState::describeDifference);
     }
@@ -81,23 +87,32 @@ final class ViewState {
 
     /** Returns why the view is disabled, if some entity has a failure row. Blocks if there is a store. */
     Optional<String> findFailure(ViewScan.Source source, KryoCodec codec) {
-        byte[] from = keys.key(ViewKeys.Kind.FAILURE);
-        while (true) {
-            var found = ViewScan.run(source, view.version(), from, keys.key(ViewKeys.Kind.END), false, 1);
-            if (!found.rows().isEmpty()) {
-                Object reason;
-                try {
-                    reason = found.rows().get(0).value().value(codec);
-                } catch (KryoSerializationException e) {
-                    reason = e.getMessage();
-                }
-                return Optional.of("is disabled, because the rows of entity \""
-                        + ViewKeys.entityIdOf(found.rows().get(0).position(), 0).replaceAll("\\p{Cntrl}", " ")
-                        + "\" cannot be computed: " + reason);
-            } else if (found.stoppedAt().length == 0) {
-                return Optional.empty();
-            }
-            from = keys.key(ViewKeys.Kind.FAILURE, ViewKeys.concat(found.stoppedAt(), (byte) 0));
+        return failureRows(source, new byte[0], 1).stream()
+                .findFirst()
+                .map(row -> "is disabled, because the rows of entity \""
+                        + row.entityId().replaceAll("\\p{Cntrl}", " ") + "\" cannot be computed: "
+                        + reasonIn(row.value(), codec));
+    }
+
+    static String reasonIn(StoredValue failure, KryoCodec codec) {
+        try {
+            return failure.value(codec).toString();
+        } catch (KryoSerializationException e) {
+            return String.valueOf(e.getMessage());
         }
+    }
+
+    /** Returns the first failure rows that follow a position. Blocks if there is a store. */
+    List<ViewReply.Row> failureRows(ViewScan.Source source, byte[] after, int limit) {
+        List<ViewReply.Row> rows = new ArrayList<>();
+        byte[] last = after;
+        do {
+            byte[] from = keys.key(ViewKeys.Kind.FAILURE, ViewKeys.concat(last, (byte) 0));
+            ViewReply found =
+                    ViewScan.run(source, view.version(), from, keys.key(ViewKeys.Kind.END), false, limit - rows.size());
+            rows.addAll(found.rows());
+            last = found.stoppedAt();
+        } while (last.length > 0 && rows.size() < limit);
+        return rows;
     }
 }

@@ -39,6 +39,16 @@ public record EntityRows(
         return false;
     }
 
+    /** Returns why the rows of a view are unknown; null if they are known. */
+    public @Nullable RestingValue failureIn(ViewKeys view) {
+        for (int i = 0; i < keys.length; i++) {
+            if (ViewKeys.isFailure(keys[i]) && view.contains(keys[i])) {
+                return values[i];
+            }
+        }
+        return null;
+    }
+
     public int heapBytes() {
         int sum = 0;
         for (int i = 0; i < keys.length; i++) {

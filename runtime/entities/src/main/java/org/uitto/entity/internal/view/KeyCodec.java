@@ -11,7 +11,13 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -44,6 +50,11 @@ public final class KeyCodec {
     private static final int TIME = 13;
     private static final int DATE_TIME = 14;
     private static final int DURATION = 15;
+    private static final int YEAR = 16;
+    private static final int YEAR_MONTH = 17;
+    private static final int MONTH_DAY = 18;
+    private static final int OFFSET_TIME = 19;
+    private static final int PERIOD = 20;
 
     private static final int EXPONENT_BIAS = 0x8000;
     private static final int FLOAT_DIGITS = 6;
@@ -65,7 +76,10 @@ public final class KeyCodec {
             output.writeByte(NULL);
         } else if (part instanceof Boolean flag) {
             output.writeByte(flag ? TRUE : FALSE);
-        } else if (part instanceof CharSequence || part instanceof Character || part instanceof Enum) {
+        } else if (part instanceof CharSequence
+                || part instanceof Character
+                || part instanceof Enum
+                || part instanceof ZoneId) {
             output.writeByte(STRING);
             writeString(output, part instanceof Enum<?> constant ? constant.name() : part.toString());
         } else if (part instanceof Long
@@ -101,7 +115,8 @@ public final class KeyCodec {
         }
     }
 
-    @SuppressWarnings({"JavaLocalTimeGetNano", "JavaLocalDateTimeGetNano"}) // The whole seconds are written too.
+    @SuppressWarnings({"JavaLocalTimeGetNano", "JavaLocalDateTimeGetNano", "JavaPeriodGetDays"
+    }) // The rest is written too.
     private static void writeTemporal(Output output, Object part) {
         if (part instanceof Instant instant) {
             writeTime(output, INSTANT, instant.getEpochSecond(), instant.getNano());
@@ -117,6 +132,16 @@ public final class KeyCodec {
             writeTime(output, DATE_TIME, time.toEpochSecond(ZoneOffset.UTC), time.getNano());
         } else if (part instanceof Duration duration) {
             writeTime(output, DURATION, duration.getSeconds(), duration.getNano());
+        } else if (part instanceof Year year) {
+            writeTime(output, YEAR, year.getValue(), 0);
+        } else if (part instanceof YearMonth month) {
+            writeTime(output, YEAR_MONTH, month.getYear(), month.getMonthValue());
+        } else if (part instanceof MonthDay day) {
+            writeTime(output, MONTH_DAY, day.getMonthValue(), day.getDayOfMonth());
+        } else if (part instanceof OffsetTime time) {
+            writeTime(output, OFFSET_TIME, time.toEpochSecond(LocalDate.EPOCH), time.getNano());
+        } else if (part instanceof Period period) {
+            writeTime(output, PERIOD, period.normalized().toTotalMonths(), period.getDays() ^ Integer.MIN_VALUE);
         } else if (part instanceof FiniteDuration duration) {
             writeTemporal(output, Duration.ofNanos(duration.toNanos()));
         } else {
@@ -126,11 +151,11 @@ public final class KeyCodec {
         }
     }
 
-    private static void writeTime(Output output, int tag, long whole, int nanos) {
+    private static void writeTime(Output output, int tag, long whole, int rest) {
         output.writeByte(tag);
         output.writeBytes(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
                 .putLong(whole ^ Long.MIN_VALUE)
-                .putInt(nanos)
+                .putInt(rest)
                 .array());
     }
 
@@ -253,17 +278,28 @@ public final class KeyCodec {
         };
     }
 
-    private static Object timeOf(int tag, long whole, int nanos) {
+    private static Object timeOf(int tag, long whole, int rest) {
         return switch (tag) {
-            case INSTANT -> Instant.ofEpochSecond(whole, nanos);
+            case INSTANT -> Instant.ofEpochSecond(whole, rest);
             case DATE -> LocalDate.ofEpochDay(whole);
-            case TIME -> LocalTime.ofSecondOfDay(whole).withNano(nanos);
-            case DATE_TIME -> LocalDateTime.ofEpochSecond(whole, nanos, ZoneOffset.UTC);
-            case DURATION -> Duration.ofSeconds(whole, nanos);
+            case TIME -> LocalTime.ofSecondOfDay(whole).withNano(rest);
+            case DATE_TIME -> LocalDateTime.ofEpochSecond(whole, rest, ZoneOffset.UTC);
+            case DURATION -> Duration.ofSeconds(whole, rest);
+            case YEAR -> Year.of((int) whole);
+            case YEAR_MONTH -> YearMonth.of((int) whole, rest);
+            case MONTH_DAY -> MonthDay.of((int) whole, rest);
+            case OFFSET_TIME -> offsetTimeOf(Instant.ofEpochSecond(whole, rest));
+            case PERIOD -> Period.of((int) (whole / 12), (int) (whole % 12), rest ^ Integer.MIN_VALUE);
             default ->
                 throw new IllegalStateException(
                         "A key has a part of the unknown type " + tag + ". Update this process.");
         };
+    }
+
+    /** Returns the time in UTC, or with the smallest offset in hours that keeps it on the first day of the epoch. */
+    private static OffsetTime offsetTimeOf(Instant instant) {
+        int hour = (int) Math.floorDiv(instant.getEpochSecond(), 3_600);
+        return OffsetTime.ofInstant(instant, ZoneOffset.ofHours(Math.max(0, Math.min(23, hour)) - hour));
     }
 
     private static Object readNumber(ByteBuffer input, int mask) {

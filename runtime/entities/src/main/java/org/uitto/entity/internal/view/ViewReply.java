@@ -17,14 +17,24 @@ import org.uitto.kryo.StoredValue;
  * @param count the number of rows that were found
  * @param rows in the order of the request; empty for a count
  * @param stoppedAt the last position that was examined; empty if the range has no further row
+ * @param skipped the entities whose rows are unknown; only for an {@link ExtendedViewRequest}
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-public record ViewReply(int version, int count, List<Row> rows, byte[] stoppedAt) implements KryoSerializable {
+public record ViewReply(int version, int count, List<Row> rows, byte[] stoppedAt, List<String> skipped)
+        implements KryoSerializable {
+    public ViewReply withSkipped(List<String> entityIds) {
+        return new ViewReply(version, count, rows, stoppedAt, entityIds);
+    }
+
     /** A row, with its position in the encoding of {@link ViewKeys}. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Row(byte[] position, StoredValue value) {}
+    public record Row(byte[] position, StoredValue value) {
+        public String entityId() {
+            return ViewKeys.entityIdOf(position, 0);
+        }
+    }
 
-    /** Layout: the components in order. Numbers and the lengths of arrays and lists are varints. */
+    /** Layout: the components in order. Numbers and the lengths of arrays and lists are varints. The skipped entities follow only a negated version. */
     public static final class Serializer extends ImmutableSerializer<ViewReply> {
         private final KryoLimits limits;
 
@@ -34,7 +44,7 @@ public record ViewReply(int version, int count, List<Row> rows, byte[] stoppedAt
 
         @Override
         public void write(Kryo kryo, Output output, ViewReply reply) {
-            output.writeVarInt(reply.version, true);
+            output.writeVarInt(reply.skipped.isEmpty() ? reply.version : -reply.version, true);
             output.writeVarInt(reply.count, true);
             limits.writeCount(output, reply.rows.size());
             List<ClassShapes> schemas = new ArrayList<>();
@@ -43,6 +53,10 @@ public record ViewReply(int version, int count, List<Row> rows, byte[] stoppedAt
                 row.value.write(output, schemas);
             }
             writeBytes(output, reply.stoppedAt);
+            if (!reply.skipped.isEmpty()) {
+                limits.writeCount(output, reply.skipped.size());
+                reply.skipped.forEach(output::writeString);
+            }
         }
 
         private void writeBytes(Output output, byte[] bytes) {
@@ -59,7 +73,12 @@ public record ViewReply(int version, int count, List<Row> rows, byte[] stoppedAt
             for (int left = limits.readCount(input, 1); left > 0; left--) {
                 rows.add(new Row(readBytes(input), StoredValue.read(kryo, input, schemas)));
             }
-            return new ViewReply(version, count, rows, readBytes(input));
+            byte[] stoppedAt = readBytes(input);
+            List<String> skipped = new ArrayList<>();
+            for (int left = version < 0 ? limits.readCount(input, 1) : 0; left > 0; left--) {
+                skipped.add(input.readString());
+            }
+            return new ViewReply(Math.abs(version), count, rows, stoppedAt, skipped);
         }
 
         private byte[] readBytes(Input input) {

@@ -89,12 +89,8 @@ public interface StateStore<State> {
 
     List<ViewStatus> views();
 
-    /**
-     * Returns the checksums of the views' rows in a state on the heap; empty if there are none. Blocks, on any thread.
-     *
-     * @param isForReplicas whether other replicas compare them, and not the reader of a snapshot
-     */
-    byte[] checksumsOfViews(State state, boolean isForReplicas);
+    /** Returns the checksums of the views' rows in a state on the heap; empty if there are none. Blocks, on any thread. */
+    byte[] checksumsOfViews(State state);
 
     /**
      * Disables the views whose functions are not those of another process.
@@ -106,8 +102,11 @@ public interface StateStore<State> {
     /** Undoes {@link #compareViews} for a process that has ended. */
     void forgetViewDifferences(String source);
 
-    /** Compares a restored state on the heap with the checksums in its snapshot, in the background. */
-    void checkViews(State state, byte[] checksums);
+    /** Returns the views that the heap store has built, for its snapshot; empty if there are none. For any thread. */
+    byte[] builtViews();
+
+    /** Takes the {@link #builtViews} of the snapshot that was just restored. */
+    void restoreBuiltViews(byte[] views);
 
     /** Loads what commands or events need. {@code then} runs in any case, and its caller checks {@link #isLoaded} again. */
     void load(State state, List<?> commandsOrEvents, Runnable then);

@@ -108,6 +108,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * @param minIndex the index that the replica must have applied before it replies; {@link #BY_LEASE} if it must be
      *     the leader
      * @param acceptsChunks whether the proxy accepts chunked replies
+     * @param wasRefused whether all are queries of views that another replica cannot serve
      */
     record ReadBatch(
             ActorRef<ProxyInput> proxy,
@@ -115,15 +116,26 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
             long firstNumber,
             long minIndex,
             CommandPayload payload,
-            boolean acceptsChunks)
+            boolean acceptsChunks,
+            boolean wasRefused)
             implements ReplicaInput {
         /**
          * Stands for the leader's applied index at the time that its lease, or else a quorum, confirms its leadership.
          */
         public static final long BY_LEASE = Long.MAX_VALUE;
 
+        public ReadBatch(
+                ActorRef<ProxyInput> proxy,
+                long attempt,
+                long firstNumber,
+                long minIndex,
+                CommandPayload payload,
+                boolean acceptsChunks) {
+            this(proxy, attempt, firstNumber, minIndex, payload, acceptsChunks, false);
+        }
+
         public ReadBatch withMinIndex(long newMinIndex) {
-            return new ReadBatch(proxy, attempt, firstNumber, newMinIndex, payload, acceptsChunks);
+            return new ReadBatch(proxy, attempt, firstNumber, newMinIndex, payload, acceptsChunks, wasRefused);
         }
     }
 

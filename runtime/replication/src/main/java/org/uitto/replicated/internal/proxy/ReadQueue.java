@@ -38,7 +38,7 @@ final class ReadQueue {
      * A batch in flight, with its required index and its replica.
      *
      * @param contact the address of the replica; empty for the leader
-     * @param isSearch whether another replica has refused its first read
+     * @param isSearch whether another replica has refused its reads
      */
     private record SentReads(
             SentBatch batch, long minIndex, ActorRef<ReplicaInput> replica, String contact, boolean isSearch) {}
@@ -185,7 +185,15 @@ final class ReadQueue {
     private Optional<ReadBatch> take(long minIndex, ActorRef<ReplicaInput> to, String contact, long nowNanos) {
         ArrayDeque<PendingCommand> reads = ready.getOrDefault(minIndex, new ArrayDeque<>());
         int before = reads.size();
-        Optional<Packed> packed = locator.isLocal(to) ? Optional.of(packer.local(reads)) : packer.serialized(reads);
+        // Refused queries are sent alone, because a replica may serve them and no other read.
+        ArrayDeque<PendingCommand> refused = new ArrayDeque<>(0);
+        while (!reads.isEmpty() && reads.element().refusals != null) {
+            refused.add(reads.remove());
+        }
+        boolean isSearch = !refused.isEmpty();
+        ArrayDeque<PendingCommand> next = isSearch ? refused : reads;
+        Optional<Packed> packed = locator.isLocal(to) ? Optional.of(packer.local(next)) : packer.serialized(next);
+        refused.descendingIterator().forEachRemaining(reads::addFirst);
         waitingCount -= before - reads.size();
         if (reads.isEmpty()) {
             ready.remove(minIndex);
@@ -201,15 +209,15 @@ final class ReadQueue {
                 }
             }
             SentBatch batch = new SentBatch(nextAttempt++, 0, nowNanos, message.commands());
-            sent.add(new SentReads(
-                    batch, minIndex, to, contact, message.commands().get(0).refusals != null));
+            sent.add(new SentReads(batch, minIndex, to, contact, isSearch));
             return new ReadBatch(
                     returnAddress,
                     batch.attempt(),
                     message.commands().get(0).number(),
                     minIndex,
                     message.payload(),
-                    true);
+                    true,
+                    isSearch);
         });
     }
 

@@ -34,6 +34,12 @@ final class Following<Command, Event, State> extends Applying<Command, Event, St
         return replica.isReadable();
     }
 
+    /** It may be the only replica that has a view, so it serves from an unverified state, as it does without a leader. */
+    @Override
+    boolean servesRefusedReads() {
+        return replica.isReadable(false);
+    }
+
     @Override
     void apply(EntryBatch batch) throws CodecException {
         replica.applied.apply(batch, null);

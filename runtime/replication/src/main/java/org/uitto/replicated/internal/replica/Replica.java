@@ -220,8 +220,16 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     /** Returns whether this replica serves reads; otherwise it redirects them. */
     abstract boolean servesReads();
 
+    /** Returns whether it serves the queries of views that another replica has refused. */
+    boolean servesRefusedReads() {
+        return servesReads();
+    }
+
     void onReads(ReadBatch batch) {
-        if (servesReads() && batch.minIndex() != ReadBatch.BY_LEASE) {
+        if (batch.wasRefused() && servesRefusedReads() && replica.holdsReads()) {
+            replica.reads.postpone(batch);
+        } else if ((batch.wasRefused() ? servesRefusedReads() : servesReads())
+                && batch.minIndex() != ReadBatch.BY_LEASE) {
             replica.reads.add(batch, replica.holdsReads());
         } else {
             replica.reads.refuse(batch);
@@ -232,8 +240,9 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     /** Serves or redirects the waiting reads, after a change of the state, its verdict or the leader. */
     final void resumeReads() {
         if (!servesReads()) {
-            replica.reads.refuseAll();
-        } else if (!replica.holdsReads()) {
+            replica.reads.refuseIf(batch -> !batch.wasRefused() || !servesRefusedReads());
+        }
+        if (servesRefusedReads() && !replica.holdsReads()) {
             replica.reads.onApplied();
         }
     }

@@ -200,8 +200,13 @@ final class ReplicaContext<Command, Event, State> {
 
     /** Returns whether the committed state may serve reads on a node that is not the leader. */
     boolean isReadable() {
+        return isReadable(leader.other().isPresent());
+    }
+
+    /** @param canRedirect whether a leader can serve the read instead */
+    boolean isReadable(boolean canRedirect) {
         return !setup.isNonMember().getAsBoolean()
-                && !repair.redirectsReads(leader.other().isPresent())
+                && !repair.redirectsReads(canRedirect)
                 && !applied.skipped().isBehind();
     }
 

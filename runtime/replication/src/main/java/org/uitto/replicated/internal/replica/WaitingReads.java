@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.replica;
 
 import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
@@ -23,6 +25,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.DeferredReply;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -131,13 +134,25 @@ final class WaitingReads<Command, Event, State> {
         refuse(batch, Failure.NOT_LEADER, "This node is not the leader");
     }
 
-    /** Refuses all waiting reads, so that their proxies try another replica. */
-    void refuseAll() {
-        waiting.forEach(read -> refuse(read.batch()));
-        waiting.clear();
-        due.forEach(read -> refuse(read.batch()));
-        due.clear();
-        waitingCount = 0;
+    /** Makes the callers repeat a batch of queries. Their proxy would take a replica that holds them for one that is down. */
+    void postpone(ReadBatch batch) {
+        Rejection reason = new Rejection(
+                ErrorCode.VIEW_BUILDING, "A replica that may have the view is restoring or verifying its state.");
+        for (int i = 0; i < batch.payload().count(); i++) {
+            replies.add(batch.proxy(), reason.toResult(batch.firstNumber() + i, batch.attempt()));
+        }
+        replies.send();
+    }
+
+    /** Refuses the chosen waiting reads, so that their proxies try another replica. */
+    void refuseIf(Predicate<ReadBatch> chosen) {
+        List<ReadBatch> refused = new ArrayList<>();
+        waiting.removeIf(read -> chosen.test(read.batch()) && refused.add(read.batch()));
+        due.removeIf(read -> chosen.test(read.batch()) && refused.add(read.batch()));
+        for (ReadBatch batch : refused) {
+            waitingCount -= batch.payload().count();
+            refuse(batch);
+        }
     }
 
     private void refuse(ReadBatch batch, Failure failure, String message) {

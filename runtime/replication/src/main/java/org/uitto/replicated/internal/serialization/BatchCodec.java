@@ -83,7 +83,7 @@ final class BatchCodec {
     static void writeReads(Output output, ActorRefSerializer refs, ReadBatch batch) {
         refs.writeRef(output, batch.proxy());
         PaddedNumber.writeWithFlag(output, batch.attempt(), batch.acceptsChunks());
-        output.writeVarLong(batch.firstNumber(), true);
+        PaddedNumber.writeWithFlag(output, batch.firstNumber(), batch.wasRefused());
         output.writeVarLong(batch.minIndex(), true);
         writePayload(output, batch.payload());
     }
@@ -91,13 +91,15 @@ final class BatchCodec {
     static ReadBatch readReads(Input input, ActorRefSerializer refs, KryoLimits limits) {
         var proxy = refs.<ProxyInput>readRef(input);
         PaddedNumber attempt = PaddedNumber.read(input);
+        PaddedNumber first = PaddedNumber.read(input);
         return new ReadBatch(
                 proxy,
                 attempt.value(),
-                input.readVarLong(true),
+                first.value(),
                 input.readVarLong(true),
                 readPayload(input, limits),
-                attempt.flag());
+                attempt.flag(),
+                first.flag());
     }
 
     private static void writePayload(Output output, CommandPayload payload) {

@@ -53,6 +53,7 @@ final class StatusCodec {
     private static final int VIEW_VERSION = 3;
     private static final int BUILT_PERCENT = 4;
     private static final int PROBLEM = 5;
+    private static final int REBUILDING = 6;
 
     // The tags of an old version.
     private static final int CLASS_NAME = 1;
@@ -128,6 +129,7 @@ final class StatusCodec {
                     .addNumber(VIEW_VERSION, view.version())
                     .addNumber(BUILT_PERCENT, view.builtPercent());
             view.problem().ifPresent(problem -> own.addText(PROBLEM, problem));
+            own.addFlag(REBUILDING, view.isRebuilding());
             fields.addNested(VIEW, own);
         }
         writeGroup(output, limits, status.group());
@@ -164,7 +166,8 @@ final class StatusCodec {
                 fields.text(VIEW_NAME).orElse(""),
                 fields.number(VIEW_VERSION).orElse(0L).intValue(),
                 fields.number(BUILT_PERCENT).orElse(0L).intValue(),
-                fields.text(PROBLEM));
+                fields.text(PROBLEM),
+                fields.flag(REBUILDING));
     }
 
     /** A place that a later release has added makes the result incomplete. */

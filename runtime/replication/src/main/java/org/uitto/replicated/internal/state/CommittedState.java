@@ -423,9 +423,8 @@ public final class CommittedState<Event, State> {
         try {
             state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), reader.stateListener));
             snapshot.metadata()
-                    .get(EntryMetadata.VIEW_CHECKSUMS)
-                    .filter(checksums -> reader.skipped.isEmpty())
-                    .ifPresent(checksums -> store().ifPresent(store -> store.checkViews(state, checksums)));
+                    .get(EntryMetadata.BUILT_VIEWS)
+                    .ifPresent(views -> store().ifPresent(store -> store.restoreBuiltViews(views)));
         } catch (CodecException e) {
             reader.skip(Extent.STATE, reader.unknownIn(e, index));
         }

@@ -61,7 +61,7 @@ public final class StateVersion<State> {
                             : checksum.get().compute(sessionBytes);
                     StateChecksum result =
                             sample.isComplete() ? sum : new StateChecksum(sum.checksum(), sum.schema() + "-sample");
-                    byte[] views = checksumsOfViews(sample.state(), true);
+                    byte[] views = checksumsOfViews(sample.state());
                     if (views.length > 0) {
                         ofViews.accept(result, views);
                     }
@@ -73,14 +73,15 @@ public final class StateVersion<State> {
         });
     }
 
-    /** See {@link StateStore#checksumsOfViews}. */
-    byte[] checksumsOfViews() {
-        return checksumsOfViews(state, false);
+    /** See {@link StateStore#builtViews}. */
+    byte[] builtViews() {
+        StateStore<State> store = machine.store();
+        return store == null ? new byte[0] : store.builtViews();
     }
 
-    private byte[] checksumsOfViews(State of, boolean isForReplicas) {
+    private byte[] checksumsOfViews(State of) {
         StateStore<State> store = machine.store();
-        return store == null ? new byte[0] : store.checksumsOfViews(of, isForReplicas);
+        return store == null ? new byte[0] : store.checksumsOfViews(of);
     }
 
     /** Returns what the digest in a status covers. */

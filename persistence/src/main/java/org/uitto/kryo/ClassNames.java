@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +23,7 @@ final class ClassNames {
     private static final ClassValue<List<String>> NAMES = new ClassValue<>() {
         @Override
         protected List<String> computeValue(Class<?> type) {
-            return namesOf(type);
+            return namesOf(type, new HashSet<>());
         }
     };
 
@@ -52,7 +53,8 @@ final class ClassNames {
         return new Hash(id, check.toString());
     }
 
-    private static List<String> namesOf(Class<?> type) {
+    /** @param visited the classes whose former enclosing classes are being looked up, which may lead back to them */
+    private static List<String> namesOf(Class<?> type, Set<Class<?>> visited) {
         if (type.isArray()) {
             return of(type.getComponentType()).stream().map(name -> name + "[]").toList();
         }
@@ -62,11 +64,10 @@ final class ClassNames {
         if (!present.startsWith(scope)) {
             return List.of(present);
         }
-        List<String> scopes = outer == null ? List.of(scope) : of(outer);
+        List<String> scopes = outer == null ? List.of(scope) : namesOf(outer, visited);
         Set<String> names = new LinkedHashSet<>();
         for (String former : NamedFieldSerializer.formerNames(type)) {
-            // The class of a Scala object has a trailing $, which its name in the source lacks.
-            String name = dotted(former) + (present.endsWith(".") && !former.endsWith("$") ? "." : "");
+            String name = normalized(former, present);
             if (name.substring(0, Math.max(0, name.length() - 1)).contains(".")) {
                 names.add(name);
             } else {
@@ -76,7 +77,37 @@ final class ClassNames {
             }
         }
         scopes.forEach(each -> names.add(each + present.substring(scope.length())));
+        if (visited.add(type)) {
+            for (String former : NamedFieldSerializer.formerNames(type)) {
+                names.addAll(namesWithin(normalized(former, present), type.getClassLoader(), visited));
+            }
+            visited.remove(type);
+        }
         return List.copyOf(names);
+    }
+
+    /** The class of a Scala object has a trailing $, which its name in the source lacks. */
+    private static String normalized(String former, String present) {
+        return dotted(former) + (present.endsWith(".") && !former.endsWith("$") ? "." : "");
+    }
+
+    /** Returns the names that a class had as {@code name} through the former names of the classes that enclosed it. */
+    private static List<String> namesWithin(String name, ClassLoader loader, Set<Class<?>> visited) {
+        List<String> names = List.of();
+        String prefix = "";
+        for (int end = name.indexOf('.'); end >= 0 && end < name.length() - 1; end = name.indexOf('.', end + 1)) {
+            prefix += name.substring(prefix.length(), end);
+            try {
+                String rest = name.substring(end);
+                names = namesOf(Class.forName(prefix, false, loader), visited).stream()
+                        .map(outer -> outer + rest)
+                        .toList();
+                prefix += "$";
+            } catch (ClassNotFoundException | LinkageError e) {
+                prefix += "."; // It is a package, or a class that no longer exists.
+            }
+        }
+        return names;
     }
 
     private static String dotted(String name) {

@@ -19,10 +19,13 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializationExtension;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
@@ -183,6 +186,26 @@ public final class KryoCodec implements Extension {
     /** Returns the known versions of the application's classes. */
     public ClassVersions versions() {
         return schemas.versions();
+    }
+
+    /** Lists all that keeps this node's classes from reading data with these schemas, which may include several versions of a class. */
+    public List<Incompatibility> incompatibilities(Collection<ClassSchema> stored) {
+        return SchemaComparison.of(schemas, stored);
+    }
+
+    /** Returns the schema of the local class that is read under this id, for an enum with all constants; null if there is none. */
+    public @Nullable ClassSchema describe(int id) {
+        ClassSchema schema = schemas.local(id);
+        return schema == null || schema.form() != ClassSchema.Form.CONSTANT
+                ? schema
+                : EnumByNameSerializer.namesOf(
+                                Objects.requireNonNull(table.byId(id)).type())
+                        .addTo(schema);
+    }
+
+    /** Returns the ids of the classes. */
+    public RegistrationTable registrations() {
+        return table;
     }
 
     /** Logs skipped data of a command, message or reply, once for each omission. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.objenesis.ObjenesisStd;
+import org.uitto.kryo.internal.CollectionContents;
 import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
@@ -33,7 +34,6 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     private final SchemaCollector collector;
     private final SchemaCollector.Handle handle;
     private final ReadPlanCache plans;
-    private final UnknownValueSkipper skipper;
 
     /** The fields whose type may not accept every value that was written under their name. */
     private final Field[] checkedFields;
@@ -53,12 +53,10 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     NamedFieldSerializer(Class<T> type, UittoKryo kryo) {
         super(kryo, type);
         this.collector = kryo.collector();
-        this.skipper = kryo.skipper();
         RegistrationTable table = kryo.schemas().table();
         List<FieldSchema> parts = Arrays.stream(getFields())
                 .map(CachedField::getField)
-                .map(field -> FieldSchema.of(
-                        field.getName(), formerNames(field), field.getType(), field.getGenericType(), table))
+                .map(field -> schemaOf(field, table))
                 .toList();
         ClassSchema schema = kryo.schemas().local(type, ClassSchema.Form.FIELDS, parts);
         this.handle = new SchemaCollector.Handle(schema);
@@ -132,21 +130,27 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
         T object = create(kryo, input, type);
         CachedField[] fields = getFields();
         boolean[] read = new boolean[fields.length];
-        for (int i = 0; i < plan.written().size(); i++) {
-            int target = plan.target(i);
-            if (target == SchemaFieldMapping.SKIPPED) {
-                skipper.skip(kryo, input, plan.written().get(i));
-            } else {
-                fields[target].read(input, object);
+        plan.readHeader(input);
+        try {
+            for (int i = 0; i < plan.written().parts().size(); i++) {
+                int target = plan.target(i);
+                if (target == SchemaFieldMapping.SKIPPED) {
+                    plan.read(i, (UittoKryo) kryo, input);
+                    continue;
+                } else if (plan.isUnchanged(i)) {
+                    fields[target].read(input, object);
+                } else {
+                    fields[target].getField().set(object, plan.read(i, (UittoKryo) kryo, input));
+                }
                 read[target] = true;
             }
-        }
-        for (int i = 0; i < fields.length; i++) {
-            Field field = fields[i].getField();
-            Object absent = read[i] ? null : RecordField.absent(field.getType());
-            if (absent != null) {
-                setIfNull(field, object, absent);
+            for (int i = 0; i < fields.length; i++) {
+                if (!read[i]) {
+                    setDefault(fields[i].getField(), object);
+                }
             }
+        } catch (IllegalAccessException e) {
+            throw new KryoException("A field of " + type.getName() + " cannot be set", e);
         }
         return object;
     }
@@ -178,14 +182,17 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
         }
     }
 
-    private static void setIfNull(Field field, Object object, Object value) {
-        try {
-            if (field.get(object) == null) { // Keep a value that a constructor has assigned.
-                field.set(object, value);
-            }
-        } catch (IllegalAccessException e) {
-            throw new KryoException("The field " + field + " cannot be set", e);
+    /** Replaces what a constructor has assigned, which may differ with each call, unless that is an empty collection or optional value. */
+    private static void setDefault(Field field, Object object) throws IllegalAccessException {
+        Object assigned = field.get(object);
+        CollectionContents contents = assigned == null ? null : CollectionContents.of(assigned);
+        if (contents == null || contents.items().iterator().hasNext()) {
+            field.set(object, RecordField.absent(field.getType()));
         }
+    }
+
+    static FieldSchema schemaOf(Field field, RegistrationTable table) {
+        return FieldSchema.of(field.getName(), formerNames(field), field.getType(), field.getGenericType(), table);
     }
 
     /** Returns the names in the {@link Formerly} annotation of a class, field or record component. */

@@ -2,6 +2,7 @@ package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.KryoException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
@@ -61,30 +62,20 @@ final class ReadPlanCache {
             context.reportOtherVersion(type);
             requireMigration();
         }
-        latest.apply(context);
+        latest.requireReadable();
         return latest;
     }
 
     /** Rejects the data of another class whose name has the same id, and that of two classes that have evidently swapped their names. */
     private void requireSameClass(RegisteredType name, ClassSchema local, ClassSchema written, ClassShapes schemas) {
-        if (!written.removed().contains(name.nameCheck())) {
+        if (!SchemaComparison.isStoredUnder(name, written)) {
             throw new UnknownTypeException(
                     Omission.ofClass(name.id()), KryoFailures.describeUnknown(name.id(), schemas, registry.table()));
-        } else if (written.hasFieldsOf(local) || declaresRemoval(local, written)) {
-            return;
         }
-        for (ClassSchema other : schemas.all()) {
-            ClassSchema otherLocal = other.isNamed() && other.hasFieldsOf(local) ? registry.local(other.id()) : null;
-            if (otherLocal != null && otherLocal.hasFieldsOf(written) && !declaresRemoval(otherLocal, other)) {
-                throw new KryoException(type.getName() + " and " + registry.nameOf(other.id())
-                        + " each have the fields that the other has stored. If they have swapped names, annotate each with"
-                        + " @Formerly and its old name; if not, declare the fields that are gone with @Removed.");
-            }
+        Optional<String> swapped = SchemaComparison.swappedNames(registry, local, written, schemas.all().stream());
+        if (swapped.isPresent()) {
+            throw new KryoException(swapped.get());
         }
-    }
-
-    private static boolean declaresRemoval(ClassSchema local, ClassSchema written) {
-        return written.parts().stream().anyMatch(part -> local.removed().contains(part.name()));
     }
 
     /** Only replicas and rebuilds listen for versions. The other readers of events, such as projections, must be able to read any age. */

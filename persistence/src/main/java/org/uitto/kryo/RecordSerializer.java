@@ -41,13 +41,11 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
     private final SchemaCollector.Handle handle;
     private final ReadContext context;
     private final ReadPlanCache plans;
-    private final UnknownValueSkipper skipper;
 
     RecordSerializer(Class<?> type, UittoKryo kryo) {
         this.type = type;
         this.collector = kryo.collector();
         this.context = kryo.readContext();
-        this.skipper = kryo.skipper();
         try {
             MethodHandles.Lookup lookup = MethodHandles.lookup();
             this.fields = Stream.of(type.getRecordComponents())
@@ -111,14 +109,14 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
 
     @Override
     public Record read(Kryo kryo, Input input, Class<? extends Record> same) {
-        int written = input.readVarInt(true);
         SchemaFieldMapping plan = plans.next();
-        if (plan != null && written != plan.written().size()) {
-            throw new KryoException("A " + type.getName() + " has " + Integer.toUnsignedString(written)
-                    + " components, but its schema has " + plan.written().size() + ".");
+        Object[] values;
+        if (plan == null) {
+            values = readInOrder(kryo, input, input.readVarInt(true));
+        } else {
+            plan.readHeader(input);
+            values = plan.isSame() ? readInOrder(kryo, input, fields.length) : readByName(kryo, input, plan);
         }
-        Object[] values =
-                plan == null || plan.isSame() ? readInOrder(kryo, input, written) : readByName(kryo, input, plan);
         try {
             return (Record) (Object) constructor.invokeExact(values);
         } catch (Throwable thrown) {
@@ -155,13 +153,12 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         for (int i = 0; i < fields.length; i++) {
             values[i] = fields[i].absent();
         }
-        for (int i = 0; i < plan.written().size(); i++) {
-            FieldSchema part = plan.written().get(i);
+        for (int i = 0; i < plan.written().parts().size(); i++) {
+            FieldSchema part = plan.written().parts().get(i);
             try {
-                if (plan.target(i) == SchemaFieldMapping.SKIPPED) {
-                    skipper.skip(kryo, input, part);
-                } else {
-                    values[plan.target(i)] = fields[plan.target(i)].read(kryo, input);
+                Object value = plan.read(i, (UittoKryo) kryo, input);
+                if (plan.target(i) != SchemaFieldMapping.SKIPPED) {
+                    values[plan.target(i)] = value;
                 }
             } catch (RuntimeException e) {
                 throw traced(e, part.name());

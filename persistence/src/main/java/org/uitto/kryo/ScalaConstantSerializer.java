@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.Map;
 import org.uitto.kryo.internal.ScalaClasses;
+import org.uitto.kryo.internal.schema.ConstantNames;
 
 /** Serializes the cases without parameters of a Scala 3 enum by name, and an {@code Enumeration} object as an empty name. */
 final class ScalaConstantSerializer extends ImmutableSerializer<Object> {
@@ -32,8 +33,7 @@ final class ScalaConstantSerializer extends ImmutableSerializer<Object> {
         if (constant == null) {
             throw new UnknownTypeException(
                     Omission.ofPart(id, type, String.valueOf(name)),
-                    type.getName() + " has no case " + name + " on this node. If it was renamed or removed, put it"
-                            + " back; if it is new, update this node.");
+                    EnumByNameSerializer.describeUnknown(type, String.valueOf(name), new ConstantNames(Map.of())));
         }
         return constant;
     }

@@ -1,63 +1,62 @@
 package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.FieldConversion;
+import org.uitto.kryo.internal.schema.FieldMatching;
 import org.uitto.kryo.internal.schema.FieldSchema;
+import org.uitto.kryo.internal.schema.Incompatibility;
+import org.uitto.kryo.internal.schema.Incompatibility.Kind;
+import org.uitto.kryo.internal.schema.RecordField;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
- * Maps the fields that another version of a class has written to the fields of the local version.
+ * Maps the fields that another version of a class has written to the fields of the local version. The reader and {@link
+ * SchemaComparison} both use it, so they apply the same rules.
  *
- * <p>Fields are matched by name and type. A field that exists only locally gets its default, and one that exists only
- * in the data is skipped. If there is one of each with the same type, it may have been renamed, so the data is rejected
- * until {@link Formerly} or {@link Removed} resolves the ambiguity.
+ * <p>Fields are {@linkplain FieldMatching matched by name}, and their values {@linkplain FieldConversion converted}. A field that exists
+ * only locally gets its default, and one that exists only in the data is skipped. If there is one of each with the same type, it may have
+ * been renamed, so the data is rejected until {@link Formerly} or {@link Removed} resolves the ambiguity.
  */
 final class SchemaFieldMapping {
     /** The target of a field that the local class does not have. */
-    static final int SKIPPED = -1;
+    static final int SKIPPED = FieldMatching.NONE;
 
+    /**
+     * How one written field is read.
+     *
+     * @param conversion null if it is skipped
+     * @param omission null if it is declared as removed
+     */
+    private record Step(
+            int target,
+            @Nullable FieldConversion conversion,
+            @Nullable Omission omission) {}
+
+    private final Class<?> type;
+    private final ClassSchema own;
     private final ClassSchema written;
-    private final int[] targets;
-    private final boolean same;
-    private final List<Omission> omissions;
-    private final @Nullable String refusal;
+    private final RegistrationTable table;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<Incompatibility> incompatibilities = new ArrayList<>();
+    private boolean isSame = true;
+    private @Nullable String refusal;
 
-    private SchemaFieldMapping(
-            ClassSchema written, int[] targets, boolean same, List<Omission> omissions, @Nullable String refusal) {
+    private SchemaFieldMapping(Class<?> type, ClassSchema own, ClassSchema written, RegistrationTable table) {
+        this.type = type;
+        this.own = own;
         this.written = written;
-        this.targets = targets;
-        this.same = same;
-        this.omissions = omissions;
-        this.refusal = refusal;
-    }
-
-    /** Returns whether the data has exactly the fields of the local class, in the same order. */
-    boolean isSame() {
-        return same;
-    }
-
-    /** Returns the written fields, in order. */
-    List<FieldSchema> written() {
-        return written.parts();
-    }
-
-    /** Returns the index of the local field for the {@code i}th written one, or {@link #SKIPPED}. */
-    int target(int i) {
-        return targets[i];
-    }
-
-    /** Throws if the data is incompatible or ambiguous, and reports the skipped fields that are not {@link Removed}. */
-    void apply(ReadContext context) {
-        if (refusal != null) {
-            throw new KryoException(refusal);
-        }
-        for (int i = 0; i < omissions.size(); i++) {
-            context.reportOmission(omissions.get(i));
-        }
+        this.table = table;
     }
 
     /**
@@ -68,136 +67,236 @@ final class SchemaFieldMapping {
      */
     static SchemaFieldMapping of(
             Class<?> type, ClassSchema own, @Nullable ClassSchema written, RegistrationTable table) {
-        if (own.equals(written)) {
-            return new SchemaFieldMapping(own, new int[0], true, List.of(), null);
-        } else if (written == null || written.form() != own.form()) {
-            return refused(own, wrongClassMessage(type, own));
+        SchemaFieldMapping plan = new SchemaFieldMapping(type, own, written == null ? own : written, table);
+        if (written == null || (written.form() != own.form() && !(hasFields(own) && hasFields(written)))) {
+            plan.add(Kind.UNREADABLE, "", plan.wrongClassMessage());
+        } else if (!own.equals(written)) {
+            ClassVersions.refusal(type, own, written).ifPresent(text -> plan.add(Kind.UNREADABLE, "", text));
+            plan.mapFields();
         }
-        return new FieldMatcher(type, own, written, table).plan();
+        return plan;
     }
 
-    private static SchemaFieldMapping refused(ClassSchema written, String reason) {
-        return new SchemaFieldMapping(written, new int[0], false, List.of(), reason);
+    private static boolean hasFields(ClassSchema schema) {
+        return schema.form() == ClassSchema.Form.RECORD || schema.form() == ClassSchema.Form.FIELDS;
     }
 
-    private static String wrongClassMessage(Class<?> type, ClassSchema own) {
+    /** Returns whether the data has exactly the fields of the local class, in the same order and encoding. */
+    boolean isSame() {
+        return isSame;
+    }
+
+    ClassSchema written() {
+        return written;
+    }
+
+    List<Incompatibility> incompatibilities() {
+        return incompatibilities;
+    }
+
+    /** Throws if the data is incompatible or ambiguous. */
+    void requireReadable() {
+        if (refusal != null) {
+            throw new KryoException(refusal);
+        }
+    }
+
+    /** Returns the index of the local field for the {@code i}th written one, or {@link #SKIPPED}. */
+    int target(int i) {
+        return isSame ? i : steps.get(i).target;
+    }
+
+    /** Reads the number of components, if a record has written the object, and checks it. */
+    void readHeader(Input input) {
+        if (written.form() == ClassSchema.Form.RECORD) {
+            int count = input.readVarInt(true);
+            if (count != written.parts().size()) {
+                throw new KryoException("A " + type.getName() + " has " + Integer.toUnsignedString(count)
+                        + " components, but its schema has " + written.parts().size() + ".");
+            }
+        }
+    }
+
+    /** Returns whether the serializer of the local field can read the {@code i}th written one by itself. */
+    boolean isUnchanged(int i) {
+        FieldSchema stored = written.parts().get(i);
+        Step step = steps.get(i);
+        return step.conversion != null
+                && step.conversion.fit() == FieldConversion.Fit.ALL
+                && !step.conversion.isNumeric()
+                && stored.kind() == own.parts().get(step.target).kind();
+    }
+
+    /** Reads the {@code i}th written field for its {@linkplain #target target}; or skips it, and reports that if it loses a value. */
+    @Nullable
+    Object read(int i, UittoKryo kryo, Input input) {
+        FieldSchema stored = written.parts().get(i);
+        Step step = steps.get(i);
+        if (step.conversion == null) {
+            if (!kryo.skipper().skip(kryo, input, stored) && step.omission != null) {
+                kryo.readContext().reportOmission(step.omission);
+            }
+            return null;
+        }
+        Object value = RecordField.read(stored.kind(), kryo, input);
+        if (!step.conversion.accepts(value)) {
+            throw new UnknownTypeException(
+                    Objects.requireNonNull(step.omission),
+                    retypedMessage(stored, own.parts().get(step.target))
+                            + (value == null ? " The stored null" : " The stored value")
+                            + " does not fit. Restore the type; if it is new, update this node.");
+        }
+        return step.conversion.apply(value);
+    }
+
+    private void mapFields() {
+        FieldMatching matching = new FieldMatching(own, written);
+        for (String name : matching.ambiguousNames()) {
+            add(
+                    Kind.UNREADABLE,
+                    name,
+                    "The name " + name + " has belonged to two components of " + type.getName()
+                            + ", and it is unclear which one is meant. Keep @Formerly on components that have exchanged their names,"
+                            + " and give a former name to only one component.");
+        }
+        List<FieldSchema> gone = new ArrayList<>();
+        isSame = own.form() == written.form()
+                && own.parts().size() == written.parts().size();
+        for (int i = 0; i < written.parts().size(); i++) {
+            FieldSchema stored = written.parts().get(i);
+            int target = matching.target(i);
+            if (target != SKIPPED) {
+                addConversion(stored, target);
+            } else if (own.removed().contains(stored.name())) {
+                steps.add(new Step(SKIPPED, null, null));
+            } else {
+                steps.add(new Step(SKIPPED, null, omissionOf(stored)));
+                gone.add(stored);
+            }
+            isSame &= target == i && isUnchanged(i);
+        }
+        List<FieldSchema> added = addedFields(matching);
+        gone.forEach(stored -> addUnknown(stored, added));
+        if (!gone.isEmpty()
+                && !added.isEmpty()
+                && steps.stream().allMatch(step -> step.target == SKIPPED)
+                && (refusal == null || own.form() != written.form())) {
+            add(Kind.UNREADABLE, "", wrongClassMessage());
+        }
+    }
+
+    private void addConversion(FieldSchema stored, int target) {
+        FieldSchema local = own.parts().get(target);
+        FieldConversion conversion = FieldConversion.of(stored, local, classOf(local), table);
+        steps.add(new Step(
+                target,
+                conversion,
+                new Omission(
+                        own.id(),
+                        local.name(),
+                        "a value that does not fit " + local.name() + " of " + type.getName())));
+        String remedy = " Restore its type, and add a component with a new name instead.";
+        if (conversion.fit() == FieldConversion.Fit.NONE) {
+            add(Kind.UNREADABLE, local.name(), retypedMessage(stored, local) + remedy);
+        } else if (conversion.fit() == FieldConversion.Fit.SOME) {
+            add(
+                    Kind.SOME_VALUES,
+                    local.name(),
+                    retypedMessage(stored, local) + " Values that do not fit are refused." + remedy);
+        }
+    }
+
+    /** A field that reuses a name goes by that of the renamed field, because the versions that lack it also have the reused name. */
+    private Omission omissionOf(FieldSchema stored) {
+        return written.parts().stream()
+                .filter(other -> !other.equals(stored) && other.formerNames().contains(stored.name()))
+                .findFirst()
+                .map(renamed ->
+                        new Omission(own.id(), renamed.name(), "the new " + stored.name() + " of " + type.getName()))
+                .orElseGet(() -> Omission.ofPart(own.id(), type, stored.name()));
+    }
+
+    /** Returns the local fields that the writer neither had nor declared {@link Removed}, and records the latter. */
+    private List<FieldSchema> addedFields(FieldMatching matching) {
+        List<FieldSchema> added = new ArrayList<>();
+        for (int i = 0; i < own.parts().size(); i++) {
+            FieldSchema local = own.parts().get(i);
+            if (matching.isStored(i)) {
+                continue;
+            }
+            if (written.removed().contains(local.name())) {
+                add(
+                        Kind.DROPPED_FIELD,
+                        local.name(),
+                        "The component " + local.name() + " of " + type.getName()
+                                + " was removed by a release that has stored data without it. Keep it removed; a new component needs another name.");
+            } else {
+                added.add(local);
+            }
+        }
+        return added;
+    }
+
+    private void addUnknown(FieldSchema stored, List<FieldSchema> added) {
+        Optional<FieldSchema> similar =
+                added.stream().filter(local -> mayBeRenamed(stored, local)).findFirst();
+        add(
+                similar.isPresent() ? Kind.UNREADABLE : Kind.UNKNOWN_FIELD,
+                stored.name(),
+                "The component " + stored.name() + " (" + stored.describe(table) + ") of " + type.getName()
+                        + " no longer exists"
+                        + similar.map(local -> ", and " + local.name() + " is new")
+                                .orElse("")
+                        + ". If it was renamed, annotate "
+                        + similar.map(FieldSchema::name).orElse("the new one")
+                        + " with @Formerly(\"" + stored.name() + "\"); if not, annotate " + type.getSimpleName()
+                        + " with @Removed(\"" + stored.name() + "\").");
+    }
+
+    private boolean mayBeRenamed(FieldSchema stored, FieldSchema local) {
+        Class<?> from = stored.valueClass(table);
+        Class<?> to = local.valueClass(table);
+        return local.isCompatibleWith(stored, table)
+                || (from != null
+                        && to != null
+                        && (FieldConversion.widens(from, to) || (from == to && stored.kind() != local.kind())));
+    }
+
+    /** Returns the class of a local field. A superclass may have another field with the same name. */
+    private Class<?> classOf(FieldSchema local) {
+        return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                .flatMap(holder -> Stream.of(holder.getDeclaredFields()))
+                .filter(field -> field.getName().equals(local.name()) && !Modifier.isStatic(field.getModifiers()))
+                .max(Comparator.comparing(field -> local.equals(NamedFieldSerializer.schemaOf(field, table))))
+                .orElseThrow()
+                .getType();
+    }
+
+    private void add(Kind kind, String part, String text) {
+        incompatibilities.add(new Incompatibility(kind, written.id(), part, text));
+        if (kind.refusesAll()) {
+            refusal = refusal == null ? text : refusal + " " + text;
+        }
+    }
+
+    private String retypedMessage(FieldSchema stored, FieldSchema local) {
+        return "The component " + local.name() + " of " + type.getName()
+                + " has another type here than where it was written: "
+                + (local.declaredIds().count() == 1 && local.declaredId() == FieldSchema.ANY_CLASS
+                        ? classOf(local).getSimpleName()
+                        : local.describe(table))
+                + ", not " + stored.describe(table) + ".";
+    }
+
+    private String wrongClassMessage() {
         if (own.isNamed()) {
-            return "The data written under the name of " + type.getName() + " belongs to another class. If classes were"
-                    + " renamed, annotate each with @Formerly and its old name.";
+            return "The data written under the name of " + type.getName()
+                    + " belongs to another class, or another kind of class."
+                    + " If classes were renamed, annotate each with @Formerly and its old name; if not, restore the class, and give the"
+                    + " new one another name.";
         }
         return "The data written under the id " + own.id() + " is not a " + type.getName()
                 + ". Give that id back to its original class, and " + type.getName()
                 + " another one, in uitto.kryo.registrations.";
-    }
-
-    /** Matches the written fields to the local ones. */
-    private static final class FieldMatcher {
-        private final Class<?> type;
-        private final ClassSchema own;
-        private final ClassSchema written;
-        private final RegistrationTable table;
-        private final int[] targets;
-        private final boolean[] taken;
-
-        FieldMatcher(Class<?> type, ClassSchema own, ClassSchema written, RegistrationTable table) {
-            this.type = type;
-            this.own = own;
-            this.written = written;
-            this.table = table;
-            this.targets = new int[written.parts().size()];
-            this.taken = new boolean[own.parts().size()];
-            Arrays.fill(targets, SKIPPED);
-        }
-
-        SchemaFieldMapping plan() {
-            match(true);
-            match(false);
-            for (int i = 0; i < targets.length; i++) {
-                if (targets[i] != SKIPPED) {
-                    FieldSchema local = own.parts().get(targets[i]);
-                    if (!local.isCompatibleWith(written.parts().get(i), table)) {
-                        return refused(written, retypedMessage(written.parts().get(i), local));
-                    }
-                }
-            }
-            List<FieldSchema> gone = missingFields();
-            List<FieldSchema> added = addedFields();
-            for (FieldSchema lost : gone) {
-                for (FieldSchema fresh : added) {
-                    if (fresh.isCompatibleWith(lost, table)) {
-                        return refused(written, renamedMessage(lost, fresh));
-                    }
-                }
-            }
-            boolean nothingInCommon = Arrays.stream(targets).allMatch(target -> target == SKIPPED);
-            if (nothingInCommon && !gone.isEmpty() && !added.isEmpty()) {
-                return refused(written, wrongClassMessage(type, own));
-            }
-            List<Omission> omissions = gone.stream()
-                    .map(part -> Omission.ofPart(own.id(), type, part.name()))
-                    .toList();
-            return new SchemaFieldMapping(written, targets, isInOrder(), omissions, null);
-        }
-
-        private boolean isInOrder() {
-            for (int i = 0; i < targets.length; i++) {
-                if (targets[i] != i) {
-                    return false;
-                }
-            }
-            return targets.length == taken.length;
-        }
-
-        /** Current names take precedence over former ones. */
-        private void match(boolean byPresentName) {
-            for (int i = 0; i < targets.length; i++) {
-                FieldSchema stored = written.parts().get(i);
-                for (int j = 0; j < taken.length && targets[i] == SKIPPED; j++) {
-                    FieldSchema local = own.parts().get(j);
-                    if (!taken[j] && (byPresentName ? local.name().equals(stored.name()) : local.isSameField(stored))) {
-                        targets[i] = j;
-                        taken[j] = true;
-                    }
-                }
-            }
-        }
-
-        /** Returns the written fields that the local class neither has nor declares {@link Removed}. */
-        private List<FieldSchema> missingFields() {
-            List<FieldSchema> gone = new ArrayList<>();
-            for (int i = 0; i < targets.length; i++) {
-                FieldSchema part = written.parts().get(i);
-                if (targets[i] == SKIPPED && !own.removed().contains(part.name())) {
-                    gone.add(part);
-                }
-            }
-            return gone;
-        }
-
-        /** Returns the local fields that the writer neither had nor declared {@link Removed}. */
-        private List<FieldSchema> addedFields() {
-            List<FieldSchema> added = new ArrayList<>();
-            for (int j = 0; j < taken.length; j++) {
-                FieldSchema part = own.parts().get(j);
-                if (!taken[j] && !written.removed().contains(part.name())) {
-                    added.add(part);
-                }
-            }
-            return added;
-        }
-
-        private String retypedMessage(FieldSchema stored, FieldSchema local) {
-            return "The component " + local.name() + " of " + type.getName()
-                    + " has another type here than where it was"
-                    + " written: " + local.describe(table) + ", not " + stored.describe(table)
-                    + ". Restore its type, and add a component with a new name instead.";
-        }
-
-        private String renamedMessage(FieldSchema stored, FieldSchema local) {
-            return "The component " + stored.name() + " (" + stored.describe(table) + ") of " + type.getName()
-                    + " no longer exists on this node, and " + local.name() + " is new. If it was"
-                    + " renamed, annotate " + local.name() + " with @Formerly(\"" + stored.name()
-                    + "\"); if not, annotate " + type.getSimpleName() + " with @Removed(\"" + stored.name() + "\").";
-        }
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import org.uitto.kryo.internal.schema.ClassSchema;
 
 /**
- * Wraps a serializer of a class without fields, such as an enum or a collection, and records its schema on every write.
+ * Wraps a serializer of a class without fields, such as an array or a collection, and records its schema on every write.
  */
 final class SchemaRecordingSerializer<T> extends Serializer<T> {
     private final Serializer<T> delegate;

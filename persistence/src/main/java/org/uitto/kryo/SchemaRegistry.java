@@ -124,7 +124,9 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
             if (registered.isNamed()) {
                 names.add(registered.nameCheck());
             }
-            return intern(new ClassSchema(id, form, parts, List.copyOf(names)));
+            ClassSchema schema = new ClassSchema(id, form, parts, List.copyOf(names));
+            return intern(
+                    type.isEnum() ? EnumByNameSerializer.namesOf(type).renamed().addTo(schema) : schema);
         });
     }
 

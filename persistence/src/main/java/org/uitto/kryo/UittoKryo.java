@@ -209,7 +209,7 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
             return new RecordSerializer(type, this);
         }
         if (type.isEnum()) {
-            return withSchema(type, ClassSchema.Form.CONSTANT, new EnumByNameSerializer(type, schemas.idOf(type)));
+            return new EnumByNameSerializer(type, this);
         }
         if (ScalaClasses.hasConstants(type)) {
             return withSchema(type, ClassSchema.Form.CONSTANT, new ScalaConstantSerializer(type, schemas.idOf(type)));

@@ -16,9 +16,14 @@ import org.uitto.kryo.internal.schema.RecordField;
  */
 record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
 
-    /** Skips the value of {@code part}. */
-    void skip(Kryo kryo, Input input, FieldSchema part) {
-        skip(kryo, input, part.kind(), limits.maxDepth());
+    private static final int NULL = -1;
+    private static final int OPTIONAL = 40;
+    private static final int OPTIONAL_DOUBLE = 43;
+    private static final int SCALA_OPTION_TAG = 40;
+
+    /** Skips the value of {@code part}, and returns whether it is the {@linkplain RecordField#absent default}, so that nothing is lost. */
+    boolean skip(Kryo kryo, Input input, FieldSchema part) {
+        return skip(kryo, input, part, limits.maxDepth());
     }
 
     /** Skips a value that starts with its class id. */
@@ -26,34 +31,71 @@ record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
         skipObject(kryo, input, limits.maxDepth());
     }
 
-    private void skip(Kryo kryo, Input input, RecordField.Kind kind, int depth) {
-        switch (kind) {
-            case OBJECT -> skipObject(kryo, input, depth);
-            case STRING -> input.readString();
-            case BOOLEAN, BYTE -> input.readByte();
-            case CHAR, SHORT -> input.skip(Short.BYTES);
-            case INT -> input.readVarInt(false);
-            case LONG -> input.readVarLong(false);
-            case FLOAT -> input.skip(Float.BYTES);
-            case DOUBLE -> input.skip(Double.BYTES);
-        }
+    private boolean skip(Kryo kryo, Input input, FieldSchema part, int depth) {
+        return switch (part.kind()) {
+            case OBJECT -> skipReference(kryo, input, part, depth);
+            case STRING -> input.readString() == null;
+            case BOOLEAN, BYTE -> input.readByte() == 0;
+            case CHAR, SHORT -> input.readShort() == 0;
+            case INT -> input.readVarInt(false) == 0;
+            case LONG -> input.readVarLong(false) == 0;
+            case FLOAT -> input.readInt() == 0;
+            case DOUBLE -> input.readLong() == 0;
+        };
     }
 
-    private void skipObject(Kryo kryo, Input input, int depth) {
+    /** The default of an optional type is its empty value, and not null. */
+    private boolean skipReference(Kryo kryo, Input input, FieldSchema part, int depth) {
+        int id = readId(input, depth);
+        int declared = part.declaredId();
+        boolean isOptional = declared >= OPTIONAL && declared <= OPTIONAL_DOUBLE;
+        if (id == NULL) {
+            return !isOptional;
+        } else if (id == LibrarySerializer.ID) {
+            return skipLibraryValue(kryo, input, depth - 1);
+        } else if (isOptional && id == OPTIONAL) {
+            return skipObject(kryo, input, depth - 1);
+        } else if (isOptional && id == declared) {
+            Object optional = read(kryo, input, id);
+            return optional.equals(RecordField.absent(optional.getClass()));
+        }
+        skipContents(kryo, input, id, depth);
+        return false;
+    }
+
+    /** Returns whether the value is null. */
+    private boolean skipObject(Kryo kryo, Input input, int depth) {
+        int id = readId(input, depth);
+        if (id != NULL) {
+            skipContents(kryo, input, id, depth);
+        }
+        return id == NULL;
+    }
+
+    private int readId(Input input, int depth) {
         if (depth == 0) {
             throw new KryoException("A skipped value is nested deeper than " + limits.describeMaxDepth());
         }
-        int written = input.readVarInt(true);
-        if (written == 0) {
-            return;
-        }
-        int id = written - 1;
+        return input.readVarInt(true) - 1;
+    }
+
+    /** Returns whether the value is Scala's {@code None}. */
+    private boolean skipLibraryValue(Kryo kryo, Input input, int depth) {
+        int tag = input.readVarInt(true);
+        int objectsPerItem = input.readBoolean() ? 2 : 1;
+        skipObject(kryo, input, depth);
+        int count = limits.readCount(input, objectsPerItem);
+        skipObjects(kryo, input, (long) objectsPerItem * count, depth);
+        return tag == SCALA_OPTION_TAG && count == 0;
+    }
+
+    private void skipContents(Kryo kryo, Input input, int id, int depth) {
         ClassShapes schemas = context.schemas();
         @Nullable ClassSchema schema = schemas == null ? null : schemas.find(id);
         if (schema != null) {
             skipBySchema(kryo, input, schema, depth - 1);
         } else if (!skipContainer(kryo, input, id, depth - 1)) {
-            readAndDiscard(kryo, input, id);
+            read(kryo, input, id);
         }
     }
 
@@ -79,12 +121,7 @@ record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
                 input.readVarInt(true);
                 skipEntries(kryo, input, depth);
             }
-            case LibrarySerializer.ID -> {
-                input.readVarInt(true);
-                int objectsPerItem = input.readBoolean() ? 2 : 1;
-                skipObject(kryo, input, depth);
-                skipObjects(kryo, input, (long) objectsPerItem * limits.readCount(input, objectsPerItem), depth);
-            }
+            case LibrarySerializer.ID -> skipLibraryValue(kryo, input, depth);
             case DelegatingSerializer.ID -> DelegatingSerializer.skip(input);
             default -> {
                 return false;
@@ -94,12 +131,12 @@ record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
     }
 
     @SuppressWarnings("unchecked") // The class and the serializer of one registration match.
-    private static void readAndDiscard(Kryo kryo, Input input, int id) {
+    private static Object read(Kryo kryo, Input input, int id) {
         Registration registration = kryo.getRegistration(id);
         if (registration == null) {
             throw new UnknownTypeException(Omission.ofClass(id), ((UittoKryo) kryo).describeUnknown(id));
         }
-        kryo.readObject(input, registration.getType(), registration.getSerializer());
+        return kryo.readObject(input, registration.getType(), registration.getSerializer());
     }
 
     private void skipBySchema(Kryo kryo, Input input, ClassSchema schema, int depth) {
@@ -121,7 +158,7 @@ record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
 
     private void skipFields(Kryo kryo, Input input, ClassSchema schema, int depth) {
         for (FieldSchema part : schema.parts()) {
-            skip(kryo, input, part.kind(), depth);
+            skip(kryo, input, part, depth);
         }
     }
 

@@ -270,10 +270,10 @@ final class ChangedClassTest {
     }
 
     @Test
-    void anotherTypeIsRefused() {
-        assertRefused(new Paid(10_000, 250), PaidInt.class, "net", PaidInt.class.getName(), "int, not long");
-        assertRefused(new PaidInt(10_000, 250), Paid.class, "net", "long, not int");
-        assertRefused(new Paid(10_000, 250), PaidBoxed.class, "net", "Long, not long");
+    void anotherTypeIsReadExactlyOrRefused() {
+        assertRefused(new Paid(1L << 31, 250), PaidInt.class, "net", PaidInt.class.getName(), "int, not long");
+        assertEquals(new Paid(10_000, 250), read(new PaidInt(10_000, 250), Paid.class));
+        assertEquals(new PaidBoxed(10_000L, 250), read(new Paid(10_000, 250), PaidBoxed.class));
         assertRefused(new Numbers(List.of()), LongNumbers.class, "all", "List<Long>, not List<Integer>");
     }
 
@@ -302,7 +302,7 @@ final class ChangedClassTest {
                         with(InvoiceNext.class, PaidWithDiscount.class)));
         assertRefused(
                 with(Invoice.class, Paid.class),
-                new Invoice("i", List.of(paid), Map.of(), Optional.empty()),
+                new Invoice("i", List.of(new Paid(1L << 31, 250)), Map.of(), Optional.empty()),
                 with(InvoiceOfInts.class, PaidInt.class),
                 "net",
                 "int, not long");

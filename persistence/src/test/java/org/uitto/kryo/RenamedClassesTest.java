@@ -140,6 +140,19 @@ final class RenamedClassesTest {
     }
 
     @Test
+    void readsAClassThatHasLeftARenamedClass() throws Exception {
+        String coupon = "record Coupon(Kind kind) implements KryoSerializable { enum Kind { GIFT } }";
+        String basket = "class App { @Formerly(\"Cart\") static class Basket { %s } }";
+        Release inside = release(basket.formatted(coupon), "new App.Basket.Coupon(App.Basket.Coupon.Kind.GIFT)");
+        Release outside = release(
+                basket.formatted("") + "@Formerly(\"shop.App.Basket.Coupon\") " + coupon,
+                "new Coupon(Coupon.Kind.GIFT)");
+
+        assertEquals("Coupon[kind=GIFT]", outside.read(inside.write()));
+        assertEquals("Coupon[kind=GIFT]", inside.read(outside.write()));
+    }
+
+    @Test
     void readsAClassThatHasLeftTheUnnamedPackage() throws Exception {
         String paid = "record Paid(Kind kind) implements KryoSerializable { enum Kind { CARD } }";
         byte[] stored = release("", paid, "new Paid(Paid.Kind.CARD)").write();

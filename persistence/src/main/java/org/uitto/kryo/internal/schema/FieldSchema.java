@@ -7,6 +7,8 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The schema of a record component or a field.
@@ -15,6 +17,9 @@ import java.util.Locale;
  * @param type the declared type, if the kind is {@code OBJECT}
  */
 public record FieldSchema(String name, List<String> formerNames, RecordField.Kind kind, TypeSignature type) {
+    /** Replaces the id of a declared type that has none, such as an interface. */
+    public static final int ANY_CLASS = TypeSignature.ANY;
+
     private static final RecordField.Kind[] KINDS = RecordField.Kind.values();
     private static final int HAS_FORMER_NAMES = 0x10;
 
@@ -28,6 +33,26 @@ public record FieldSchema(String name, List<String> formerNames, RecordField.Kin
                 TypeSignature.of(kind == RecordField.Kind.OBJECT ? generic : Object.class, table));
     }
 
+    /** Returns the class that the field declares, or its wrapper; null if that has no id, as an interface, or is unknown here. */
+    public @Nullable Class<?> valueClass(RegistrationTable table) {
+        if (kind != RecordField.Kind.OBJECT) {
+            return FieldConversion.wrapperOf(kind.carrier);
+        }
+        RegisteredType registered = table.byId(type.id());
+        return registered == null ? null : registered.type();
+    }
+
+    /** Returns the ids of the classes in its declaration, outermost first, with {@link #ANY_CLASS} for each that has none. */
+    public IntStream declaredIds() {
+        return kind == RecordField.Kind.OBJECT ? type.ids() : IntStream.empty();
+    }
+
+    /** Returns the id of its declared class, or {@link #ANY_CLASS}. */
+    public int declaredId() {
+        return type.id();
+    }
+
+    /** Returns whether the values of {@code written} have the same encoding, and may have this field's type. */
     public boolean isCompatibleWith(FieldSchema written, RegistrationTable table) {
         return kind == written.kind && type.accepts(written.type, table);
     }

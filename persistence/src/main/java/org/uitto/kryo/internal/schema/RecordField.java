@@ -66,7 +66,7 @@ public record RecordField(
                 double.class, DOUBLE,
                 String.class, STRING);
 
-        private final Class<?> carrier;
+        final Class<?> carrier;
 
         Kind(Class<?> carrier) {
             this.carrier = carrier;
@@ -120,6 +120,11 @@ public record RecordField(
     }
 
     public @Nullable Object read(Kryo kryo, Input input) {
+        return read(kind, kryo, input);
+    }
+
+    /** Reads a value of this encoding, which is the same for the fields of records and of other classes. */
+    public static @Nullable Object read(Kind kind, Kryo kryo, Input input) {
         return switch (kind) {
             case BOOLEAN -> input.readBoolean();
             case BYTE -> input.readByte();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
 
 /**
@@ -81,6 +82,19 @@ record TypeSignature(int id, List<TypeSignature> arguments) {
             }
         }
         return true;
+    }
+
+    /** Returns whether this type names a class where {@code written} allowed any. */
+    boolean isNarrowerThan(TypeSignature written) {
+        return (id != ANY && written.id == ANY)
+                || (arguments.size() == written.arguments.size()
+                        && IntStream.range(0, arguments.size())
+                                .anyMatch(i -> arguments.get(i).isNarrowerThan(written.arguments.get(i))));
+    }
+
+    /** Returns the ids of the class and of its type arguments, at any depth. */
+    IntStream ids() {
+        return IntStream.concat(IntStream.of(id), arguments.stream().flatMapToInt(TypeSignature::ids));
     }
 
     /** Returns the type in Java syntax, as far as its classes are known; for errors. */

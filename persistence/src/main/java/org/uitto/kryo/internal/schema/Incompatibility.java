@@ -1,0 +1,29 @@
+package org.uitto.kryo.internal.schema;
+
+/**
+ * A reason why the classes of this process may not read stored data completely.
+ *
+ * @param classId the id under which the class is stored
+ * @param part the field or constant; empty if it concerns the whole class
+ * @param text the description, with the remedy
+ */
+public record Incompatibility(Kind kind, int classId, String part, String text) {
+    /** The consequence for the stored values. */
+    public enum Kind {
+        /** All values of that version of the class are refused. */
+        UNREADABLE,
+        /** No class has the id, so its values are refused. */
+        UNKNOWN_CLASS,
+        /** Each value is read exactly or refused, such as a {@code long} in a field that is an {@code int} here. */
+        SOME_VALUES,
+        /** A field is skipped without being declared as removed. That loses data unless it has its default value. */
+        UNKNOWN_FIELD,
+        /** The writer had removed a field that the class has here, so it is read as its default value. */
+        DROPPED_FIELD;
+
+        /** Returns whether no value of that version can be read. */
+        public boolean refusesAll() {
+            return this == UNREADABLE || this == UNKNOWN_CLASS;
+        }
+    }
+}

@@ -1,5 +1,6 @@
 package org.uitto.spring;
 
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.pattern.StatusReply.ErrorMessage;
 import org.slf4j.Logger;
@@ -20,11 +21,14 @@ import org.uitto.replicated.ReplicationException;
 /**
  * Maps Uitto's failures to responses as in RFC 9457, unless the application handles them. The message of a
  * {@link ReplicationException} names nodes, settings and the exceptions of handlers, so it is only logged.
+ *
+ * <p>A failure describes one call of Uitto. The request may have made others before it, so only its HTTP method can show that a retry is safe.
  */
 @RestControllerAdvice
 @ConditionalOnClass(ProblemDetail.class)
 final class ProblemResponses {
-    private static final Logger LOG = LoggerFactory.getLogger(ProblemResponses.class);
+    private static final Set<HttpMethod> SAFE_METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
+private static final Logger LOG = LoggerFactory.getLogger(ProblemResponses.class);
 
     /** Spring passes the outermost exception as {@code thrown}. Throwing it again leaves it to the next resolver. */
     @ExceptionHandler({
@@ -34,13 +38,14 @@ final class ProblemResponses {
         InvalidArgumentException.class
     })
     ResponseEntity<ProblemDetail> handle(Throwable thrown, HttpMethod method) throws Throwable {
+boolean isRead = SAFE_METHODS.contains(method);
         for (Throwable cause = thrown; cause != null && !hasOwnStatus(cause); cause = cause.getCause()) {
             if (cause instanceof ErrorMessage) {
                 return response(409, String.valueOf(cause.getMessage()), false); // It may have stored events.
             } else if (cause instanceof InvalidArgumentException) {
-                return response(400, String.valueOf(cause.getMessage()), true);
+                return response(400, String.valueOf(cause.getMessage()), isRead);
             } else if (cause instanceof ReplicationException || isTimeoutOfAsk(cause)) {
-                ResponseEntity<ProblemDetail> response = of(cause, method);
+                ResponseEntity<ProblemDetail> response = of(cause, isRead);
                 int status = response.getStatusCode().value();
                 if (status >= 500 && !(cause instanceof ReplicationException.Overloaded)) { // Overload has a metric.
                     LOG.warn("A request failed with status {}: {}", status, cause.toString());
@@ -51,25 +56,24 @@ final class ProblemResponses {
         throw thrown;
     }
 
-    private static ResponseEntity<ProblemDetail> of(Throwable failure, HttpMethod method) {
+    private static ResponseEntity<ProblemDetail> of(Throwable failure, boolean isRead) {
+String advice = isRead ? "" : " The request may have taken effect, or a part of it. Repeat it only with the same idempotency key.";
         if (failure instanceof ReplicationException.IdempotencyKeyReused) {
-            return response(422, "The idempotency key was already used for a different request.", true);
+            return response(422, "The idempotency key was already used for a different request.", isRead);
         } else if (failure instanceof ReplicationException.AlreadyHandled) {
             return response(409, "The request has already taken effect, but its result is not available.", false);
         } else if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {
-            boolean isRead = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
-            String warning = "The request may have taken effect. Repeat it only with the same idempotency key.";
-            return response(504, isRead ? "The request timed out." : warning, isRead);
-        } else if (failure instanceof ReplicationException.MemoryLimitReached) {
-            return response(507, "The service has no space for the request, which had no effect.", true);
+            return response(504, "The request timed out." + advice, isRead);
+} else if (failure instanceof ReplicationException.MemoryLimitReached) {
+            return response(507, "The service has no space for the request." + advice, isRead);
         }
         boolean isTemporary = !(failure instanceof ReplicationException.Rejected)
                 || failure instanceof ReplicationException.OutboxFull
                 || failure instanceof ReplicationException.SlicesMoved
                 || (failure instanceof ReplicationException.ViewUnavailable view && view.isBuilding());
         return isTemporary
-                ? response(503, "The service is temporarily unavailable. The request had no effect.", true)
-                : response(500, "The request failed, and had no effect.", true);
+                ? response(503, "The service is temporarily unavailable." + advice, isRead)
+                : response(500, "The request failed." + advice, isRead);
     }
 
     private static boolean hasOwnStatus(Throwable exception) {
@@ -88,6 +92,6 @@ final class ProblemResponses {
         ProblemDetail problem = ProblemDetail.forStatusAndDetail(HttpStatusCode.valueOf(status), detail);
         problem.setProperty("retrySafe", isRetrySafe);
         ResponseEntity.BodyBuilder response = ResponseEntity.status(status);
-        return (status == 503 ? response.header("Retry-After", "1") : response).body(problem);
+        return (status == 503 && isRetrySafe ? response.header("Retry-After", "1") : response).body(problem);
     }
 }

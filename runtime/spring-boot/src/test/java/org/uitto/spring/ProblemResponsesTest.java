@@ -51,7 +51,7 @@ class ProblemResponsesTest {
     private final ProblemResponses responses = new ProblemResponses();
 
     @Test
-    void mapsEveryFailureWithoutItsMessage() throws Throwable {
+    void mapsEveryFailureWithoutItsMessageAndInvitesNoRetryOfAWrite() throws Throwable {
         assertEquals(
                 Set.of(ReplicationException.class.getClasses()),
                 STATUSES.keySet().stream().map(Object::getClass).collect(Collectors.toSet()));
@@ -61,8 +61,9 @@ class ProblemResponsesTest {
 
             ProblemDetail problem = Objects.requireNonNull(response.getBody());
             assertEquals(expected.getValue(), problem.getStatus(), expected.getKey()::toString);
-            assertEquals(Map.of("retrySafe", expected.getKey().isWithoutEffect()), problem.getProperties());
-            assertEquals(problem.getStatus() == 503, response.getHeaders().containsKey("Retry-After"));
+            assertEquals(Map.of("retrySafe", false), problem.getProperties());
+            assertFalse(problem.toString().contains("no effect"), "An earlier call of the request may have had one");
+assertFalse(response.getHeaders().containsKey("Retry-After"));
             assertFalse(problem.toString().contains(SECRET));
         }
     }
@@ -115,6 +116,7 @@ class ProblemResponsesTest {
                 .getBody();
 
         assertEquals(Map.of("retrySafe", true), Objects.requireNonNull(problem).getProperties());
+assertEquals("1", responses.handle(new ReplicationException.NotLeader(SECRET), HttpMethod.GET).getHeaders().getFirst("Retry-After"));
     }
 
     @Test

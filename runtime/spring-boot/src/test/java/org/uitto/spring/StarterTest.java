@@ -62,19 +62,19 @@ class StarterTest {
 
     @ParameterizedTest
     @CsvSource({
-        "amount=2&key=used, 422, already used, true",
-        "amount=0&key=refused, 409, Nothing to add, false",
-        "amount=1&key=, 400, An idempotency key must have, true",
-        "amount=-1&key=throws, 500, had no effect, true",
-        "amount=-2&key=silent, 504, may have taken effect, false"
+        "amount=2&key=used, 422, already used",
+        "amount=0&key=refused, 409, Nothing to add",
+        "amount=1&key=, 400, An idempotency key must have",
+        "amount=-1&key=throws, 500, The request failed",
+        "amount=-2&key=silent, 504, may have taken effect"
     })
-    void reportsAFailureAsAProblem(String query, int status, String detail, boolean isRetrySafe) throws IOException {
+    void reportsAFailureAsAProblem(String query, int status, String detail) throws IOException {
         assertEquals("200 1", post("/counters/b?amount=1&key=used"));
 
         String response = post("/counters/b?" + query);
 
         assertTrue(response.startsWith(status + " ") && response.contains(detail), response);
-        assertTrue(response.contains("\"retrySafe\":" + isRetrySafe), response);
+        assertTrue(response.contains("\"retrySafe\":false"), response);
         assertFalse(response.matches(".*(secret|Exception|pekko|entities-).*"), response);
     }
 

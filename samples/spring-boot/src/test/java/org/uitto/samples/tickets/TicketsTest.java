@@ -49,7 +49,7 @@ class TicketsTest {
     @Test
     void failuresAreProblemDetails() throws Exception {
         assertThat(book("folk", 1, "first")).startsWith("409").contains("The show has 0 free seats.");
-        assertThat(book("folk", 2, "first")).startsWith("422").contains("\"retrySafe\":true");
+        assertThat(book("folk", 2, "first")).startsWith("422").contains("\"retrySafe\":false");
         assertThat(book("folk", 1, "k".repeat(256))).startsWith("400").contains("An idempotency key");
         assertThat(book("folk", -1, "third")).startsWith("400").contains("seats are positive");
         assertThat(get(port, "/shows?city=Oulu&cursor=bad")).startsWith("400").contains("The cursor is invalid");

@@ -46,6 +46,9 @@ final class RocksStore implements KeyValueStore {
     private final Set<RocksView.Handle> views = ConcurrentHashMap.newKeySet();
     private volatile long lastChangeSequenceNumber;
 
+/** Those of the latest view or write, which the next one inherits; null during a write. Guarded by this object's lock. */
+private @Nullable EmptyRanges emptyRanges = new EmptyRanges();
+
     RocksStore(RocksProvider provider, String group, RocksDB database, Consumer<RocksStore> onDisposed) {
         this.provider = provider;
         this.group = group;
@@ -68,18 +71,19 @@ final class RocksStore implements KeyValueStore {
             references.release();
         });
         views.add(handle);
-        return new RocksView(this, handle, provider.reads());
-    }
+        EmptyRanges own = copyOfEmptyRanges();
+emptyRanges = emptyRanges == null ? null : own;
+return new RocksView(this, handle, own, provider.reads()); }
+
+private EmptyRanges copyOfEmptyRanges() { return emptyRanges == null ? new EmptyRanges() : emptyRanges.copy(); }
 
     @Override
-    public void write(Consumer<Batch> changes) {
+    public void write(Consumer<Batch> changes) {EmptyRanges remaining;
+synchronized (this) { remaining = copyOfEmptyRanges(); emptyRanges = null; }
         lastChangeSequenceNumber = run("write", db -> {
             try (WriteBatch batch = new WriteBatch()) {
-                changes.accept(new DividedBatch(batch));
-                db.write(writeOptions, batch);
-            }
-            return db.getLatestSequenceNumber();
-        });
+                changes.accept(new DividedBatch(batch, remaining));
+                db.write(writeOptions, batch); } return db.getLatestSequenceNumber(); });synchronized (this) { emptyRanges = remaining; }
     }
 
     @Override
@@ -201,10 +205,10 @@ final class RocksStore implements KeyValueStore {
 
     private final class DividedBatch implements Batch {
         private final WriteBatch batch;
+private final EmptyRanges remaining;
         private long sizeBytes;
 
-        DividedBatch(WriteBatch batch) {
-            this.batch = batch;
+        DividedBatch(WriteBatch batch, EmptyRanges remaining) { this.batch = batch; this.remaining = remaining;
         }
 
         @Override
@@ -225,7 +229,7 @@ final class RocksStore implements KeyValueStore {
                 if (value == null) {
                     batch.delete(key);
                 } else {
-                    batch.put(key, value);
+                    batch.put(key, value);remaining.onPut(key);
                 }
                 sizeBytes += key.length + (value == null ? 0 : value.length);
                 if (sizeBytes >= BATCH_BYTES) {

@@ -57,12 +57,13 @@ final class RocksView implements StoreView {
 
     private final RocksStore store;
     private final Handle handle;
+private final EmptyRanges emptyRanges;
     private final LongAdder reads;
     private final Cleaner.Cleanable cleanable;
 
-    RocksView(RocksStore store, Handle handle, LongAdder reads) {
+    RocksView(RocksStore store, Handle handle, EmptyRanges emptyRanges, LongAdder reads) {
         this.store = store;
-        this.handle = handle;
+        this.handle = handle;this.emptyRanges = emptyRanges;
         this.reads = reads;
         this.cleanable = CLEANER.register(this, handle::close);
     }
@@ -91,41 +92,16 @@ final class RocksView implements StoreView {
     }
 
     @Override
-    public void scan(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {
-        read(db -> {
-            try (Slice end = new Slice(until);
-                    ReadOptions bounded = new ReadOptions(handle.options).setIterateUpperBound(end);
-                    RocksIterator entries = db.newIterator(bounded)) {
-                entries.seek(from);
-                while (entries.isValid() && visitor.test(entries.key(), entries.value())) {
-                    entries.next();
-                }
-                entries.status(); // A failure would otherwise look like the end of the range.
-                return true;
-            }
-        });
-    }
+    public void scan(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) { scan(from, until, false, visitor); }
 
-    @Override
-    public void scanDescending(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {
-        read(db -> {
-            try (Slice start = new Slice(from);
-                    Slice end = new Slice(until);
-                    ReadOptions bounded = new ReadOptions(handle.options)
-                            .setIterateLowerBound(start)
-                            .setIterateUpperBound(end);
-                    RocksIterator entries = db.newIterator(bounded)) {
-                entries.seekToLast();
-                while (entries.isValid() && visitor.test(entries.key(), entries.value())) {
-                    entries.prev();
-                }
-                entries.status();
-                return true;
-            }
-        });
-    }
+private void scan(byte[] from, byte[] until, boolean isDescending, BiPredicate<byte[], byte[]> visitor) {
+read(db -> { new RocksScan(db, handle.options, emptyRanges, isDescending, visitor).run(new EmptyRanges.Range(from, until)); return true; });
+}
 
-    private <T> T read(RocksStore.Operation<T> operation) {
+@Override
+public void scanDescending(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) { scan(from, until, true, visitor); }
+
+private <T> T read(RocksStore.Operation<T> operation) {
         handle.references.retain();
         try {
             return store.run("read", operation);

@@ -1,5 +1,6 @@
 package org.uitto.replicated;
 
+import org.uitto.replicated.internal.effect.AppendedList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,7 +23,9 @@ import org.uitto.replicated.internal.effect.Step;
  * log with the events, so any later leader can send it.
  */
 public class Effect<Event, State> {
-    private final List<Event> events;
+    private static final int MAX_COPIED_STEPS = 8;
+
+private final List<Event> events;
     private final List<PostCommitSideEffect<State>> steps;
 
     Effect(List<Event> events, List<PostCommitSideEffect<State>> steps) {
@@ -123,8 +126,11 @@ public class Effect<Event, State> {
         if (steps.isEmpty()) {
             return new Effect<>(events, List.of(step));
         }
-        List<PostCommitSideEffect<State>> more = new ArrayList<>(steps);
-        more.add(step);
-        return new Effect<>(events, more);
+        if (steps.size() >= MAX_COPIED_STEPS) {
+return new Effect<>(events, AppendedList.of(steps, step));
+}
+List<PostCommitSideEffect<State>> more = new ArrayList<>(steps);
+more.add(step);
+return new Effect<>(events, more);
     }
 }

@@ -1,6 +1,5 @@
 package org.uitto.replicated;
 
-import org.uitto.replicated.internal.effect.AppendedList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,6 +8,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupId;
+import org.uitto.replicated.internal.effect.AppendedList;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.Send;
 import org.uitto.replicated.internal.effect.Step;
@@ -25,7 +25,7 @@ import org.uitto.replicated.internal.effect.Step;
 public class Effect<Event, State> {
     private static final int MAX_COPIED_STEPS = 8;
 
-private final List<Event> events;
+    private final List<Event> events;
     private final List<PostCommitSideEffect<State>> steps;
 
     Effect(List<Event> events, List<PostCommitSideEffect<State>> steps) {
@@ -127,10 +127,10 @@ private final List<Event> events;
             return new Effect<>(events, List.of(step));
         }
         if (steps.size() >= MAX_COPIED_STEPS) {
-return new Effect<>(events, AppendedList.of(steps, step));
-}
-List<PostCommitSideEffect<State>> more = new ArrayList<>(steps);
-more.add(step);
-return new Effect<>(events, more);
+            return new Effect<>(events, AppendedList.of(steps, step));
+        }
+        List<PostCommitSideEffect<State>> more = new ArrayList<>(steps);
+        more.add(step);
+        return new Effect<>(events, more);
     }
 }

@@ -28,7 +28,7 @@ import org.uitto.replicated.ReplicationException;
 @ConditionalOnClass(ProblemDetail.class)
 final class ProblemResponses {
     private static final Set<HttpMethod> SAFE_METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
-private static final Logger LOG = LoggerFactory.getLogger(ProblemResponses.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ProblemResponses.class);
 
     /** Spring passes the outermost exception as {@code thrown}. Throwing it again leaves it to the next resolver. */
     @ExceptionHandler({
@@ -38,7 +38,7 @@ private static final Logger LOG = LoggerFactory.getLogger(ProblemResponses.class
         InvalidArgumentException.class
     })
     ResponseEntity<ProblemDetail> handle(Throwable thrown, HttpMethod method) throws Throwable {
-boolean isRead = SAFE_METHODS.contains(method);
+        boolean isRead = SAFE_METHODS.contains(method);
         for (Throwable cause = thrown; cause != null && !hasOwnStatus(cause); cause = cause.getCause()) {
             if (cause instanceof ErrorMessage) {
                 return response(409, String.valueOf(cause.getMessage()), false); // It may have stored events.
@@ -57,14 +57,16 @@ boolean isRead = SAFE_METHODS.contains(method);
     }
 
     private static ResponseEntity<ProblemDetail> of(Throwable failure, boolean isRead) {
-String advice = isRead ? "" : " The request may have taken effect, or a part of it. Repeat it only with the same idempotency key.";
+        String advice = isRead
+                ? ""
+                : " The request may have taken effect, or a part of it. Repeat it only with the same idempotency key.";
         if (failure instanceof ReplicationException.IdempotencyKeyReused) {
             return response(422, "The idempotency key was already used for a different request.", isRead);
         } else if (failure instanceof ReplicationException.AlreadyHandled) {
             return response(409, "The request has already taken effect, but its result is not available.", false);
         } else if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {
             return response(504, "The request timed out." + advice, isRead);
-} else if (failure instanceof ReplicationException.MemoryLimitReached) {
+        } else if (failure instanceof ReplicationException.MemoryLimitReached) {
             return response(507, "The service has no space for the request." + advice, isRead);
         }
         boolean isTemporary = !(failure instanceof ReplicationException.Rejected)

@@ -63,7 +63,7 @@ class ProblemResponsesTest {
             assertEquals(expected.getValue(), problem.getStatus(), expected.getKey()::toString);
             assertEquals(Map.of("retrySafe", false), problem.getProperties());
             assertFalse(problem.toString().contains("no effect"), "An earlier call of the request may have had one");
-assertFalse(response.getHeaders().containsKey("Retry-After"));
+            assertFalse(response.getHeaders().containsKey("Retry-After"));
             assertFalse(problem.toString().contains(SECRET));
         }
     }
@@ -116,7 +116,12 @@ assertFalse(response.getHeaders().containsKey("Retry-After"));
                 .getBody();
 
         assertEquals(Map.of("retrySafe", true), Objects.requireNonNull(problem).getProperties());
-assertEquals("1", responses.handle(new ReplicationException.NotLeader(SECRET), HttpMethod.GET).getHeaders().getFirst("Retry-After"));
+        assertEquals(
+                "1",
+                responses
+                        .handle(new ReplicationException.NotLeader(SECRET), HttpMethod.GET)
+                        .getHeaders()
+                        .getFirst("Retry-After"));
     }
 
     @Test

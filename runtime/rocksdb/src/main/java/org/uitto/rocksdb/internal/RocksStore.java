@@ -46,8 +46,8 @@ final class RocksStore implements KeyValueStore {
     private final Set<RocksView.Handle> views = ConcurrentHashMap.newKeySet();
     private volatile long lastChangeSequenceNumber;
 
-/** Those of the latest view or write, which the next one inherits; null during a write. Guarded by this object's lock. */
-private @Nullable EmptyRanges emptyRanges = new EmptyRanges();
+    /** Those of the latest view or write, which the next one inherits; null during a write. Guarded by this object's lock. */
+    private @Nullable EmptyRanges emptyRanges = new EmptyRanges();
 
     RocksStore(RocksProvider provider, String group, RocksDB database, Consumer<RocksStore> onDisposed) {
         this.provider = provider;
@@ -72,18 +72,31 @@ private @Nullable EmptyRanges emptyRanges = new EmptyRanges();
         });
         views.add(handle);
         EmptyRanges own = copyOfEmptyRanges();
-emptyRanges = emptyRanges == null ? null : own;
-return new RocksView(this, handle, own, provider.reads()); }
+        emptyRanges = emptyRanges == null ? null : own;
+        return new RocksView(this, handle, own, provider.reads());
+    }
 
-private EmptyRanges copyOfEmptyRanges() { return emptyRanges == null ? new EmptyRanges() : emptyRanges.copy(); }
+    private EmptyRanges copyOfEmptyRanges() {
+        return emptyRanges == null ? new EmptyRanges() : emptyRanges.copy();
+    }
 
     @Override
-    public void write(Consumer<Batch> changes) {EmptyRanges remaining;
-synchronized (this) { remaining = copyOfEmptyRanges(); emptyRanges = null; }
+    public void write(Consumer<Batch> changes) {
+        EmptyRanges remaining;
+        synchronized (this) {
+            remaining = copyOfEmptyRanges();
+            emptyRanges = null;
+        }
         lastChangeSequenceNumber = run("write", db -> {
             try (WriteBatch batch = new WriteBatch()) {
                 changes.accept(new DividedBatch(batch, remaining));
-                db.write(writeOptions, batch); } return db.getLatestSequenceNumber(); });synchronized (this) { emptyRanges = remaining; }
+                db.write(writeOptions, batch);
+            }
+            return db.getLatestSequenceNumber();
+        });
+        synchronized (this) {
+            emptyRanges = remaining;
+        }
     }
 
     @Override
@@ -205,10 +218,12 @@ synchronized (this) { remaining = copyOfEmptyRanges(); emptyRanges = null; }
 
     private final class DividedBatch implements Batch {
         private final WriteBatch batch;
-private final EmptyRanges remaining;
+        private final EmptyRanges remaining;
         private long sizeBytes;
 
-        DividedBatch(WriteBatch batch, EmptyRanges remaining) { this.batch = batch; this.remaining = remaining;
+        DividedBatch(WriteBatch batch, EmptyRanges remaining) {
+            this.batch = batch;
+            this.remaining = remaining;
         }
 
         @Override
@@ -229,7 +244,8 @@ private final EmptyRanges remaining;
                 if (value == null) {
                     batch.delete(key);
                 } else {
-                    batch.put(key, value);remaining.onPut(key);
+                    batch.put(key, value);
+                    remaining.onPut(key);
                 }
                 sizeBytes += key.length + (value == null ? 0 : value.length);
                 if (sizeBytes >= BATCH_BYTES) {

@@ -12,8 +12,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.uitto.store.internal.StoreView;
 
@@ -57,13 +55,14 @@ final class RocksView implements StoreView {
 
     private final RocksStore store;
     private final Handle handle;
-private final EmptyRanges emptyRanges;
+    private final EmptyRanges emptyRanges;
     private final LongAdder reads;
     private final Cleaner.Cleanable cleanable;
 
     RocksView(RocksStore store, Handle handle, EmptyRanges emptyRanges, LongAdder reads) {
         this.store = store;
-        this.handle = handle;this.emptyRanges = emptyRanges;
+        this.handle = handle;
+        this.emptyRanges = emptyRanges;
         this.reads = reads;
         this.cleanable = CLEANER.register(this, handle::close);
     }
@@ -92,16 +91,24 @@ private final EmptyRanges emptyRanges;
     }
 
     @Override
-    public void scan(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) { scan(from, until, false, visitor); }
+    public void scan(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {
+        scan(from, until, false, visitor);
+    }
 
-private void scan(byte[] from, byte[] until, boolean isDescending, BiPredicate<byte[], byte[]> visitor) {
-read(db -> { new RocksScan(db, handle.options, emptyRanges, isDescending, visitor).run(new EmptyRanges.Range(from, until)); return true; });
-}
+    private void scan(byte[] from, byte[] until, boolean isDescending, BiPredicate<byte[], byte[]> visitor) {
+        read(db -> {
+            new RocksScan(db, handle.options, emptyRanges, isDescending, visitor)
+                    .run(new EmptyRanges.Range(from, until));
+            return true;
+        });
+    }
 
-@Override
-public void scanDescending(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) { scan(from, until, true, visitor); }
+    @Override
+    public void scanDescending(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {
+        scan(from, until, true, visitor);
+    }
 
-private <T> T read(RocksStore.Operation<T> operation) {
+    private <T> T read(RocksStore.Operation<T> operation) {
         handle.references.retain();
         try {
             return store.run("read", operation);

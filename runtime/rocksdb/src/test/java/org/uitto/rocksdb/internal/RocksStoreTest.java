@@ -1,11 +1,5 @@
 package org.uitto.rocksdb.internal;
 
-import java.util.function.BiPredicate;
-import java.util.Collections;
-import java.util.NavigableSet;
-import java.util.TreeSet;
-import java.util.Random;
-import org.rocksdb.PerfLevel;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,7 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfLevel;
 import org.uitto.store.internal.KeyValueStore;
 import org.uitto.store.internal.LocalStoreFiles;
 import org.uitto.store.internal.StoreException;
@@ -81,54 +81,68 @@ class RocksStoreTest {
     }
 
     @Test
-void aScanStepsOverDeletedKeysOnlyOnce() {
-fill(10_000, "a");
-store.checkpoint("g/1");
-store.write(batch -> IntStream.range(0, 10_000).filter(i -> i != 5_000).forEach(i -> batch.delete(key(i))));
-assertEquals(List.of("a5000;"), values(store.view()));
-store.write(batch -> batch.put(key(10_000), bytes("new")));
+    void aScanStepsOverDeletedKeysOnlyOnce() {
+        fill(10_000, "a");
+        store.checkpoint("g/1");
+        store.write(batch -> IntStream.range(0, 10_000).filter(i -> i != 5_000).forEach(i -> batch.delete(key(i))));
+        assertEquals(List.of("a5000;"), values(store.view()));
+        store.write(batch -> batch.put(key(10_000), bytes("new")));
 
-long skippedCount = ((RocksStore) store).run("read", db -> {
-db.setPerfLevel(PerfLevel.ENABLE_COUNT);
-db.getPerfContext().reset();
-assertEquals(List.of("a5000;", "new"), values(store.view()));
-store.view().scanDescending(key(0), key(20_000), (key, value) -> true);
-return db.getPerfContext().getInternalDeleteSkippedCount();
-});
+        long skippedCount = ((RocksStore) store).run("read", db -> {
+            db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            db.getPerfContext().reset();
+            assertEquals(List.of("a5000;", "new"), values(store.view()));
+            store.view().scanDescending(key(0), key(20_000), (key, value) -> true);
+            return db.getPerfContext().getInternalDeleteSkippedCount();
+        });
 
-assertTrue(skippedCount > 0 && skippedCount < 1_000, "" + skippedCount);
-}
+        assertTrue(skippedCount > 0 && skippedCount < 1_000, "" + skippedCount);
+    }
 
-@Test
-void scansMatchASortedSetWhileRunsOfKeysAreAddedAndDeleted() {
-Random random = new Random(1);
-TreeSet<Integer> present = new TreeSet<>();
-for (int round = 0; round < 120; round++) {
-StoreView earlier = store.view();
-TreeSet<Integer> before = new TreeSet<>(present);
-int first = 50 * random.nextInt(40);
-boolean isDeletion = random.nextBoolean();
-store.write(batch -> IntStream.range(first, first + (isDeletion ? 600 : 1)).forEach(i -> {
-if (isDeletion) { batch.delete(key(i)); present.remove(i); } else { batch.put(key(i), bytes("" + i)); present.add(i); }
-}));
+    @Test
+    void scansMatchASortedSetWhileRunsOfKeysAreAddedAndDeleted() {
+        Random random = new Random(1);
+        TreeSet<Integer> present = new TreeSet<>();
+        for (int round = 0; round < 120; round++) {
+            StoreView earlier = store.view();
+            TreeSet<Integer> before = new TreeSet<>(present);
+            int first = 50 * random.nextInt(40);
+            boolean isDeletion = random.nextBoolean();
+            store.write(batch -> IntStream.range(first, first + (isDeletion ? 600 : 1))
+                    .forEach(i -> {
+                        if (isDeletion) {
+                            batch.delete(key(i));
+                            present.remove(i);
+                        } else {
+                            batch.put(key(i), bytes("" + i));
+                            present.add(i);
+                        }
+                    }));
 
-assertRandomScans(present, store.view(), random);
-assertRandomScans(before, earlier, random);
-}
-}
+            assertRandomScans(present, store.view(), random);
+            assertRandomScans(before, earlier, random);
+        }
+    }
 
-private static void assertRandomScans(NavigableSet<Integer> expected, StoreView view, Random random) {
-for (int i = 0; i < 4; i++) {
-int from = 50 * random.nextInt(30);
-int until = from + 50 * random.nextInt(30);
-List<Integer> found = new ArrayList<>();
-BiPredicate<byte[], byte[]> visitor = (key, value) -> found.add(Integer.valueOf(new String(value, ISO_8859_1)));
-if (random.nextBoolean()) { view.scan(key(from), key(until), visitor); } else { view.scanDescending(key(from), key(until), visitor); Collections.reverse(found); }
-assertEquals(List.copyOf(expected.subSet(from, until)), found);
-}
-}
+    private static void assertRandomScans(NavigableSet<Integer> expected, StoreView view, Random random) {
+        for (int i = 0; i < 4; i++) {
+            int from = 50 * random.nextInt(30);
+            int until = from + 50 * random.nextInt(30);
+            List<Integer> found = new ArrayList<>();
+            BiPredicate<byte[], byte[]> visitor =
+                    (key, value) -> found.add(Integer.valueOf(new String(value, ISO_8859_1)));
+            if (random.nextBoolean()) {
+                view.scan(key(from), key(until), visitor);
+            } else {
+                view.scanDescending(key(from), key(until), visitor);
+                Collections.reverse(found);
+            }
+            assertEquals(List.copyOf(expected.subSet(from, until)), found);
+        }
+    }
 
-@Test void onlyCheckpointsSurviveARestartAndTheyShareTheirTables() throws IOException {
+    @Test
+    void onlyCheckpointsSurviveARestartAndTheyShareTheirTables() throws IOException {
         fill(2, "a");
         List<StoreFile> first = store.checkpoint("g/1");
         fill(1, "b");

@@ -16,7 +16,6 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.internal.ValueSize;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
@@ -35,18 +34,6 @@ final class ActiveEntityCache<Command> {
 
     /** This many events of each class are replayed at once, which reveals a handler that is unfit for changes in place. */
     private static final int FIRST_EVENTS = 3;
-
-    /** The estimated heap for an entity's behavior, its handlers and its entry. */
-    private static final int BYTES_PER_ENTITY = 1_200;
-
-    /** The estimated heap for each byte of a serialized state, before any compression. */
-    private static final int HEAP_FACTOR = 6;
-
-    /** The estimated serialized size of one of the values that {@link ValueSize} counts. */
-    private static final int BYTES_PER_VALUE = 8;
-
-    /** A state is measured again when its events since add up to its size, or to this if that is more. */
-    private static final int MIN_UNMEASURED_BYTES = 512;
 
     /**
      * An active entity.
@@ -76,6 +63,7 @@ final class ActiveEntityCache<Command> {
     private final Function<EntityActor<Command>, ReplicatedBehavior<Command, ?, ?>> behaviors;
     private final KryoCodec codec;
     private final MutableStateCopier guard;
+    private final ActiveEntitySizes sizes;
     private final TwoQueueCache<ActiveEntity<Command>> entries;
 
     /** Null if only the number of entities is limited. */
@@ -104,6 +92,7 @@ final class ActiveEntityCache<Command> {
         this.behaviors = behaviors;
         this.codec = codec;
         this.guard = guard;
+        this.sizes = new ActiveEntitySizes(codec);
         CacheBudget budget = CacheBudget.get(system);
         CacheBudget.Share own = replica != null && budget.isShareOfHeap() ? budget.join(replica, this::trim) : null;
         this.share = own;
@@ -305,31 +294,14 @@ final class ActiveEntityCache<Command> {
                     functions.rowsOf(id, function -> instance.runner().compute(latest, function)));
         }
         if (share != null && !record.isSerialized()) {
-            countEvent(instance, record, applied.readBack().event());
+            sizes.onEvent(id, instance, record, applied.readBack().event());
         }
         ActiveEntity<Command> after = new ActiveEntity<>(record, state, instance, true);
         put(id, after);
+        if (share != null && isLatest && sizes.measureQueued(entries)) {
+            trim();
+        }
         return after;
-    }
-
-    /** Assumes that an event is added to the state, unless it is the next durable state. Serializing the state only after as many bytes of events keeps the cost per event constant. */
-    private void countEvent(EntityInstance<Command> instance, EntityRecord record, Object event) {
-        long maxBytes = Math.max(MIN_UNMEASURED_BYTES, instance.stateBytes);
-        int size = ValueSize.estimate(event, (int) (instance.replacedSize + maxBytes / BYTES_PER_VALUE));
-        instance.unmeasuredBytes += (long) BYTES_PER_VALUE * Math.abs(size - instance.replacedSize);
-        instance.replacedSize = instance.runner().isDurableState() ? size : 0;
-        if (instance.unmeasuredBytes >= maxBytes && record.deferred() == null) {
-            measure(instance, record);
-        }
-    }
-
-    private void measure(EntityInstance<Command> instance, EntityRecord record) {
-        try {
-            instance.stateBytes = record.serialized(codec).uncompressedLengthBytes();
-        } catch (KryoSerializationException e) {
-            instance.stateBytes += instance.unmeasuredBytes + 1; // Its passivation reports the error.
-        }
-        instance.unmeasuredBytes = 0;
     }
 
     /** Returns the record after an event of a life that has started within a command. It stays out of the cache, and gets its own instance later. */
@@ -385,12 +357,7 @@ final class ActiveEntityCache<Command> {
             return;
         }
         EntityInstance<Command> instance = next.instance;
-        EntityRecord record = next.record;
-        boolean isUnmeasured = share != null && instance.stateBytes == 0;
-        if (record != null && (record.isSerialized() || (isUnmeasured && record.deferred() == null))) {
-            measure(instance, record);
-        }
-        long bytes = BYTES_PER_ENTITY + id.length() + HEAP_FACTOR * (instance.stateBytes + instance.unmeasuredBytes);
+        long bytes = sizes.of(id, next, share != null);
         ActiveEntity<Command> last = entries.put(id, next, bytes);
         if (last != null && last.instance != instance) {
             passivate(last);

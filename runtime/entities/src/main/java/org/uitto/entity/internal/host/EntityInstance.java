@@ -40,6 +40,9 @@ public final class EntityInstance<Command> {
     /** The number of values that its next event replaces: those of a durable state, and otherwise none. */
     int replacedSize;
 
+    /** Whether it waits for its state to be measured. */
+    boolean isQueuedForMeasuring;
+
     /** The last leadership term for which the initial signals were delivered. */
     private long signaledTerm;
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +96,14 @@ final class TwoQueueCache<V> {
         lastKey = key;
         trim();
         return previous;
+    }
+
+    /** Updates the size of a value, if it is cached. That does not count as a use, and evicts nothing. */
+    void updateSize(String key, ToLongFunction<V> size) {
+        Entry<V> entry = entryOf(key);
+        if (entry != null) {
+            resize(entry, size.applyAsLong(entry.value));
+        }
     }
 
     void remove(String key) {

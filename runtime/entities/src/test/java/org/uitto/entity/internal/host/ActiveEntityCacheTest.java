@@ -11,6 +11,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.kryo.KryoCodec;
@@ -18,7 +20,9 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /** The active entities stay within their share of the heap. */
@@ -81,6 +85,23 @@ class ActiveEntityCacheTest {
         assertEquals(lengthBytes, state.uncompressedLengthBytes());
         assertFalse(cache.contains("e0"));
         assertTrue(cache.contains("e4"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 30})
+    void countsAStateThatASmallEventHasMadeLarge(int earlierEventCount) {
+        long fitting = BUDGET_BYTES / (6L * LONG_TEXT.length());
+
+        for (int i = 0; i < fitting + 5; i++) {
+            var entity = cache.activate(null, "e" + i);
+            for (int number = 1; number <= earlierEventCount + 1; number++) {
+                NumberedEvent event = NumberedEvent.of(number, "small");
+                Text state = new Text(number > earlierEventCount ? LONG_TEXT : "");
+                entity = cache.next("e" + i, entity, new AppliedEvent<>(event, event, state, false, false), true);
+            }
+        }
+
+        assertFalse(cache.contains("e0"));
     }
 
     @Test

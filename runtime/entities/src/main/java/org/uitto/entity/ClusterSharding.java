@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
+import org.uitto.entity.internal.host.EntityCommands;
 import org.uitto.entity.internal.host.EntityInspector;
 import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
@@ -67,7 +68,7 @@ public final class ClusterSharding implements Extension {
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;
         this.routers =
-                key -> groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(new EntityNode(system), key));
+                key -> groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(new EntityNode(system), key, EntityCommands::routingIdOf));
     }
 
     /** Returns the extension of {@code system}. */

@@ -13,6 +13,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.entity.internal.host.EntityCommands;
 import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
@@ -74,13 +75,13 @@ public final class SimulatedEntityType<Command> {
     @Deprecated
     public SimulatedEntityType(ActorSystem<?> system, Node node, Entity<Command, ?> entity) {
         this.entity = entity;
-        this.router = new EntityTypeRouter(new NodeAdapter(system, node), entity.typeKey());
+        this.router = new EntityTypeRouter(new NodeAdapter(system, node), entity.typeKey(), EntityCommands::routingIdOf);
     }
 
     /** Creates the client side of the type on the node {@code raft}. */
     public SimulatedEntityType(Raft raft, Entity<Command, ?> entity) {
         this.entity = entity;
-        this.router = new EntityTypeRouter(new EntityNode(raft), entity.typeKey());
+        this.router = new EntityTypeRouter(new EntityNode(raft), entity.typeKey(), EntityCommands::routingIdOf);
     }
 
     /** Makes the {@link ClusterSharding} of {@code system} send through the type that {@code ofRunningNode} returns. */

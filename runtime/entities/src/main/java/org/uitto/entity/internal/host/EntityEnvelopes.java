@@ -4,14 +4,11 @@ import com.esotericsoftware.kryo.io.Input;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
-import org.uitto.entity.EntityCommand.Ring;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.internal.actor.EntityActor;
-import org.uitto.entity.internal.rebuild.EntityRecovery;
-import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.NumberedEventSerializer;
@@ -36,30 +33,11 @@ record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int configuredGr
         return command instanceof ActivationCommand<?> own ? ActivationCommand.unwrap(own.message()) : command;
     }
 
-    /** Returns the id of the only entity that {@code command} reads or changes; null if there is no such single one. */
+    /** Like {@link EntityCommands#entityOf}, but also for the commands of the layers above. */
     static @Nullable String addresseeOf(Object command) {
-        if (command instanceof ShardingEnvelope<?> envelope) {
-            return envelope.entityId();
-        } else if (command instanceof Addressed addressed) {
-            return addressed.entityId();
-        } else if (command instanceof KeyTask task) {
-            return task.entityId();
-        } else if (command instanceof ActivationCommand<?> own) {
-            return own.entityId();
-        } else if (command instanceof EntityCommand.Delete<?> delete) {
-            return delete.entityId();
-        } else if (command instanceof EntityCommand.Erase<?> erase) {
-            return erase.entityId();
-        } else if (command instanceof EntityCommand.Import<?> batch) {
-            return batch.entityId();
-        } else if (command instanceof EntityCommand.ForgetImport<?> forget) {
-            return forget.entityId();
-        } else if (command instanceof RebuildCommand.Rebuild<?> rebuild) {
-            return rebuild.entityId();
-        } else if (command instanceof EntityRecovery.Recover<?> recover) {
-            return recover.entityId();
-        }
-        return command instanceof Ring<?> fired ? fired.entityId() : null;
+        if (command instanceof EntityCommand) { return EntityCommands.entityOf(command); }
+        else if (command instanceof Addressed addressed) { return addressed.entityId(); }
+        return command instanceof KeyTask task ? task.entityId() : null;
     }
 
     @Override

@@ -18,9 +18,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.StartEntity;
 import org.uitto.entity.internal.rebuild.EntityRecovery;
-import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
-import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -128,7 +126,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public Decision<EntityEvent, EntityTable> handle(EntityTable entities, EntityCommand<Command> command) {
         splits.requireNotFenced(command, EntityEnvelopes.addresseeOf(command));
-        Decision<EntityEvent, EntityTable> own = dispatch(entities, command);
+        Decision<EntityEvent, EntityTable> own = EntityCommands.handle(this, entities, command);
         if (own.events().isEmpty()) {
             return own;
         } else if (!context.hasThirdVersion() && definition.thirdVersionReason.isPresent()) {
@@ -173,7 +171,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         return command instanceof ShardingEnvelope<Command> envelope
                 ? invoker.startPassive(entities, counted(envelope))
                         .handle(envelope.message(), ActivationHandler.Source.CLIENT)
-                : dispatch(entities, command);
+                : EntityCommands.handle(this, entities, command);
     }
 
     /** Counts a command for automatic splits, and returns its entity id. */
@@ -184,63 +182,60 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         return envelope.entityId();
     }
 
-    private Decision<EntityEvent, EntityTable> dispatch(EntityTable entities, EntityCommand<Command> command) {
-        if (command instanceof ShardingEnvelope<Command> envelope) {
-            if (envelope.message() instanceof StartEntity) {
-                return leader == null ? Decision.none(entities) : leader.start(entities, counted(envelope));
-            }
-            return invoker.startForClient(entities, counted(envelope))
-                    .handle(envelope.message(), ActivationHandler.Source.CLIENT);
-        } else if (command instanceof ActivationCommand<Command> own) {
-            return Objects.requireNonNull(leader).handle(entities, own);
-        } else if (command instanceof Ring<Command> fired && !fired.entityId().equals(GroupCount.TIMER_ID)) {
-            return timers.onTimer(entities, fired);
-        } else if (command instanceof Import<Command> batch) {
-            return importer.onImport(entities, batch, context.hasThirdVersion());
-        }
-        return events.decide(entities, hostEffect(entities, command));
+    Decision<EntityEvent, EntityTable> decide(EntityTable entities, Effect<EntityEvent, EntityTable> effect) {
+        return events.decide(entities, effect);
     }
 
-    /** Returns the effect of a command that calls no handler of an active entity. */
-    private Effect<EntityEvent, EntityTable> hostEffect(EntityTable entities, EntityCommand<Command> command) {
-        if (command instanceof Ring) {
-            return groupCount.onTimer(entities);
-        } else if (command instanceof Delete<Command> delete) {
-            String id = delete.entityId();
-            boolean exists = entities.findOwned(key, id) != null;
-            return !exists && entities.mailboxOf(id).isEmpty()
-                    ? effects.reply(delete.replyTo(), false)
-                    : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), after -> exists);
-        } else if (command instanceof EntityCommand.Erase<Command> erase) {
-            return onErase(entities, erase);
-        } else if (command instanceof Count<Command> count) {
-            splits.requireUnsplit(entities);
-            return effects.reply(count.replyTo(), entities.count());
-        } else if (command instanceof GetGroups<Command> query) {
-            splits.requireInitialLayout(entities);
-            return groupCount.onQuery(entities, query);
-        } else if (command instanceof ForgetImport<Command> forget) {
-            entities.findOwned(key, forget.entityId()); // Rejects an entity of another group.
-            return importer.onForget(forget);
-        } else if (command instanceof SplitCommand<Command> split) {
-            return splits.handle(entities, split);
-        } else if (command instanceof RebuildCommand<Command> rebuild) {
-            return Objects.requireNonNull(rebuilds, "A test kit retains no events")
-                    .handle(entities, rebuild);
-        } else if (command instanceof EntityRecovery.Recover<Command> recover) {
-            return Objects.requireNonNull(recovery).handle(entities, recover);
-        } else if (ExtendedViewRequest.of(command) != null) {
-            throw new IllegalArgumentException("A view is queried with a read, not with a command");
-        }
-        splits.requireUnsplit(entities);
-        ListIds<Command> list = (ListIds<Command>) command;
+    SplitHandler splits() { return splits; }
 
-        return effects.reply(
-                list.replyTo(),
-                entities.page(PageQuery.of(key, entities, EntityTypeKey.SLICES, list.after(), list.limit())));
+ RebuildHandler<Command> rebuilds() { return Objects.requireNonNull(rebuilds, "A test kit retains no events"); }
+
+Decision<EntityEvent, EntityTable> onEnvelope(EntityTable entities, ShardingEnvelope<Command> envelope) {
+        if (envelope.message() instanceof StartEntity) { return leader == null ? Decision.none(entities) : leader.start(entities, counted(envelope)); }
+return invoker.startForClient(entities, counted(envelope)).handle(envelope.message(), ActivationHandler.Source.CLIENT);
     }
 
-    private Effect<EntityEvent, EntityTable> onErase(EntityTable entities, EntityCommand.Erase<Command> erase) {
+    Decision<EntityEvent, EntityTable> onActivation(EntityTable entities, ActivationCommand<Command> own) {
+        return Objects.requireNonNull(leader).handle(entities, own);
+    }
+
+    Decision<EntityEvent, EntityTable> onTimer(EntityTable entities, Ring<Command> fired) {
+        return fired.entityId().equals(GroupCount.TIMER_ID) ? decide(entities, groupCount.onTimer(entities)) : timers.onTimer(entities, fired);
+    }
+
+    Decision<EntityEvent, EntityTable> onImport(EntityTable entities, Import<Command> batch) {
+        return importer.onImport(entities, batch, context.hasThirdVersion());
+    }
+
+    Effect<EntityEvent, EntityTable> onForgetImport(EntityTable entities, ForgetImport<Command> forget) {
+        entities.findOwned(key, forget.entityId()); // Rejects an entity of another group.
+return importer.onForget(forget);
+    }
+
+    Effect<EntityEvent, EntityTable> onRecover(EntityTable entities, EntityRecovery.Recover<Command> recover) {
+        return Objects.requireNonNull(recovery).handle(entities, recover);
+    }
+
+    Effect<EntityEvent, EntityTable> onCount(EntityTable entities, Count<Command> count) {
+        splits.requireUnsplit(entities); return effects.reply(count.replyTo(), entities.count());
+    }
+
+    Effect<EntityEvent, EntityTable> onGetGroups(EntityTable entities, GetGroups<Command> query) {
+        splits.requireInitialLayout(entities); return groupCount.onQuery(entities, query);
+    }
+
+    Effect<EntityEvent, EntityTable> onListIds(EntityTable entities, ListIds<Command> list) {
+        splits.requireUnsplit(entities); return effects.reply(list.replyTo(), entities.page(PageQuery.of(key, entities, EntityTypeKey.SLICES, list.after(), list.limit())));
+    }
+
+    Effect<EntityEvent, EntityTable> onDelete(EntityTable entities, Delete<Command> delete) {
+        String id = delete.entityId(); boolean exists = entities.findOwned(key, id) != null; return !exists && entities.mailboxOf(id).isEmpty() ? effects.reply(delete.replyTo(), false) : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), after -> exists);
+    }
+
+    
+
+
+    Effect<EntityEvent, EntityTable> onErase(EntityTable entities, EntityCommand.Erase<Command> erase) {
         String id = erase.entityId();
         entities.findOwned(key, id); // Rejects an entity of another group.
         return context.hasThirdVersion()

@@ -3,19 +3,16 @@ package org.uitto.entity.internal.host;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
-import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.rebuild.RebuildCommand;
-import org.uitto.entity.internal.rebuild.RebuildHandler;
-import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
-import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.idempotency.KeyRows;
+import org.uitto.replicated.internal.idempotency.KeyTask;
 
 /** Tells the {@link EntityStore} what the commands and events of a group read. */
 record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system, ActiveEntityCache<Command> active)
@@ -28,22 +25,9 @@ record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system,
         if (id != null) {
             keys.accept(id);
         }
-        if (commandOrEvent instanceof EntityCommand.ListIds<?> list) {
-            keys.accept(PageQuery.of(definition.key, table, EntityTypeKey.SLICES, list.after(), list.limit()));
-        } else if (commandOrEvent instanceof SplitCommand.ListSlices<?> list) {
-            keys.accept(PageQuery.of(definition.key, table, list.endSlice(), list.after(), list.limit()));
-        } else if (commandOrEvent instanceof RebuildCommand.ListEntities<?> list
-                && table.rangeOrAll().contains(list.slice())) {
-            keys.accept(RebuildHandler.pageOf(table, list));
-        } else if (commandOrEvent instanceof RebuildCommand.Inspect<?> inspect) {
-            keys.accept(inspect.entityId());
-        } else if (commandOrEvent instanceof RebuildCommand.Export<?> export
-                && export.selection() instanceof RebuildCommand.States states) {
-            states.entityIds().forEach(keys);
-        } else if (commandOrEvent instanceof SplitCommand.EraseMoved<?> erase) {
-            keys.accept(erase.entityId());
-        }
-        RequiredRows.of(definition.key, commandOrEvent, keys::accept);
+        EntityCommands.otherKeysOf(definition.key, table, commandOrEvent).forEach(keys);
+if (commandOrEvent instanceof KeyTask task) { task.reads().forEach(keys); }
+else if (id != null && EntityEnvelopes.messageIn(commandOrEvent) instanceof KeyedCommand keyed) { keys.accept(KeyRows.keyOf(definition.key.sliceOf(id), id, keyed.key())); }
     }
 
     @Override

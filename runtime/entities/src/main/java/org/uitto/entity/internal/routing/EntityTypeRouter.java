@@ -21,7 +21,6 @@ import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
-import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.ShardingMessageExtractor;
 import org.uitto.entity.Split;
 import org.uitto.entity.internal.storage.SliceRange;
@@ -47,7 +46,8 @@ public final class EntityTypeRouter {
 
     private final EntityNode node;
     private final EntityTypeKey<?> key;
-    private final LayoutReader reader;
+    private final Function<Object, @Nullable String> routingIds;
+ private final LayoutReader reader;
     private final CommandRouter router;
 
     /** The first query while it is in progress; null before it, and after it has failed. */
@@ -66,7 +66,8 @@ public final class EntityTypeRouter {
      *
      * @throws org.uitto.InvalidSettings if neither members nor contact points are configured
      */
-    public EntityTypeRouter(EntityNode node, EntityTypeKey<?> key) {
+    /** @param routingIds returns the entity whose group must get a command; null if its sender chooses the group */
+ public EntityTypeRouter(EntityNode node, EntityTypeKey<?> key, Function<Object, @Nullable String> routingIds) { this.routingIds = routingIds;
         this.node = node;
         this.key = key;
         this.reader = new LayoutReader(node, key);
@@ -240,14 +241,7 @@ public final class EntityTypeRouter {
 
     /** Returns the slice of the entity that a command is for; -1 if it is for a whole group, or an erasure, whose sender must know the owner. */
     private int sliceOf(Object command) {
-        if (command instanceof ShardingEnvelope<?> envelope) {
-            return key.sliceOf(envelope.entityId());
-        } else if (command instanceof EntityCommand.Delete<?> delete) {
-            return key.sliceOf(delete.entityId());
-        } else if (command instanceof EntityCommand.Import<?> batch) {
-            return key.sliceOf(batch.entityId());
-        }
-        return command instanceof EntityCommand.ForgetImport<?> forget ? key.sliceOf(forget.entityId()) : -1;
+        String id = routingIds.apply(command); return id != null ? key.sliceOf(id) : -1;
     }
 
     /** Runs a read-only command on a replica of the entity's group. */

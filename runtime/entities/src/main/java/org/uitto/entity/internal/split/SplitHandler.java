@@ -74,10 +74,11 @@ public final class SplitHandler {
         }
     }
 
-    public Effect<EntityEvent, EntityTable> handle(EntityTable entities, SplitCommand<?> command) {
-        if (command instanceof SplitCommand.GetLayout<?> query) {
+    public Effect<EntityEvent, EntityTable> onGetLayout(EntityTable entities, SplitCommand.GetLayout<?> query) {
             return effects.reply(query.replyTo(), entities.layout());
-        } else if (command instanceof SplitCommand.GetSlices<?> query) {
+        }
+
+    public Effect<EntityEvent, EntityTable> onGetSlices(EntityTable entities, SplitCommand.GetSlices<?> query) {
             SliceRange own = entities.rangeOrAll();
             return effects.reply(
                     query.replyTo(),
@@ -86,21 +87,20 @@ public final class SplitHandler {
                             own.endSlice(),
                             entities.splitState().handover() != null,
                             node.problem().get()));
-        } else if (command instanceof SplitCommand.UpdateSplit<?> update) {
-            return onUpdate(entities, update);
-        } else if (command instanceof SplitCommand.MoveSlices<?> move) {
-            return onMove(entities, move);
-        } else if (command instanceof SplitCommand.ReleaseSlices<?> release) {
+        }
+
+    public Effect<EntityEvent, EntityTable> onRelease(EntityTable entities, SplitCommand.ReleaseSlices<?> release) {
             EntityTable handover = entities.splitState().handover();
             return handover != null && handover.rangeOrAll().number() == release.group()
                     ? effects.persist(new SlicesReleased(release.group())).thenReply(release.replyTo(), after -> true)
                     : effects.reply(release.replyTo(), true);
-        } else if (command instanceof SplitCommand.EraseMoved<?> erase) {
-            return onEraseMoved(entities, erase);
-        } else if (command instanceof SplitCommand.CountSlices<?> count) {
+        }
+
+    public Effect<EntityEvent, EntityTable> onCountSlices(EntityTable entities, SplitCommand.CountSlices<?> count) {
             return effects.reply(count.replyTo(), entities.count(ownedUpTo(entities, count.endSlice())));
         }
-        SplitCommand.ListSlices<?> list = (SplitCommand.ListSlices<?>) command;
+
+    public Effect<EntityEvent, EntityTable> onListSlices(EntityTable entities, SplitCommand.ListSlices<?> list) {
         ownedUpTo(entities, list.endSlice()); // Refuses slices that have moved.
         return effects.reply(
                 list.replyTo(),
@@ -126,14 +126,14 @@ public final class SplitHandler {
         return range.endingAt(endSlice);
     }
 
-    private Effect<EntityEvent, EntityTable> onUpdate(EntityTable entities, SplitCommand.UpdateSplit<?> update) {
+    public Effect<EntityEvent, EntityTable> onUpdate(EntityTable entities, SplitCommand.UpdateSplit<?> update) {
         requireThirdVersion(entities);
         return entities.rangeOrAll().number() == 0 && entities.layout().accepts(update.split())
                 ? effects.persist(new SplitUpdated(update.split())).thenReply(update.replyTo(), EntityTable::layout)
                 : effects.reply(update.replyTo(), entities.layout());
     }
 
-    private Effect<EntityEvent, EntityTable> onMove(EntityTable entities, SplitCommand.MoveSlices<?> move) {
+    public Effect<EntityEvent, EntityTable> onMove(EntityTable entities, SplitCommand.MoveSlices<?> move) {
         requireThirdVersion(entities);
         Split split = move.split();
         SliceRange range = entities.rangeOrAll();
@@ -148,7 +148,7 @@ public final class SplitHandler {
     }
 
     /** The handover stays unchanged, because replicas of the new group may still take their initial state from it. */
-    private Effect<EntityEvent, EntityTable> onEraseMoved(EntityTable entities, SplitCommand.EraseMoved<?> erase) {
+    public Effect<EntityEvent, EntityTable> onEraseMoved(EntityTable entities, SplitCommand.EraseMoved<?> erase) {
         String id = erase.entityId();
         int slice = key.sliceOf(id);
         if (entities.rangeOrAll().contains(slice)) {

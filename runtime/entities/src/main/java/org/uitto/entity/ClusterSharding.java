@@ -67,8 +67,8 @@ public final class ClusterSharding implements Extension {
 
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;
-        this.routers =
-                key -> groups.computeIfAbsent(key.name(), name -> new EntityTypeRouter(new EntityNode(system), key, EntityCommands::routingIdOf));
+        this.routers = key -> groups.computeIfAbsent(
+                key.name(), name -> new EntityTypeRouter(new EntityNode(system), key, EntityCommands::routingIdOf));
     }
 
     /** Returns the extension of {@code system}. */

@@ -75,7 +75,8 @@ public final class SimulatedEntityType<Command> {
     @Deprecated
     public SimulatedEntityType(ActorSystem<?> system, Node node, Entity<Command, ?> entity) {
         this.entity = entity;
-        this.router = new EntityTypeRouter(new NodeAdapter(system, node), entity.typeKey(), EntityCommands::routingIdOf);
+        this.router =
+                new EntityTypeRouter(new NodeAdapter(system, node), entity.typeKey(), EntityCommands::routingIdOf);
     }
 
     /** Creates the client side of the type on the node {@code raft}. */

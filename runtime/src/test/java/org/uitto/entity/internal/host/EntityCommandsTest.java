@@ -12,8 +12,15 @@ import org.uitto.entity.EntityCommand;
 class EntityCommandsTest {
     @Test
     void everyCommandIsDefined() {
-        Set<Class<?>> commands = new ClassFileImporter().importUrl(EntityCommand.class.getProtectionDomain().getCodeSource().getLocation()).stream()
-            .filter(type -> !type.isInterface() && type.isAssignableTo(EntityCommand.class)).map(JavaClass::reflect).collect(Collectors.toSet());
+        Set<Class<?>> commands = new ClassFileImporter()
+                        .importUrl(EntityCommand.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation())
+                        .stream()
+                        .filter(type -> !type.isInterface() && type.isAssignableTo(EntityCommand.class))
+                        .map(JavaClass::reflect)
+                        .collect(Collectors.toSet());
 
         assertEquals(commands, EntityCommands.definedClasses());
     }

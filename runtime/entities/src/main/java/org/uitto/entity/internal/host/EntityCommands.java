@@ -62,52 +62,142 @@ public final class EntityCommands {
         Result handle(EntityStateMachine<Object> host, EntityTable table, C command);
     }
 
-    private record Definition<C>(Addressee<C> addressee, OtherKeys<C> otherKeys, Handler<C, Decision<EntityEvent, EntityTable>> handler) {}
+    private record Definition<C>(
+            Addressee<C> addressee, OtherKeys<C> otherKeys, Handler<C, Decision<EntityEvent, EntityTable>> handler) {}
 
     private final Map<Class<?>, Definition<Object>> definitions = new HashMap<>();
 
     private EntityCommands() {
-this.<ShardingEnvelope<Object>>define(ShardingEnvelope.class, routedTo(ShardingEnvelope::entityId), noOtherKeys(), EntityStateMachine::onEnvelope);
-this.<ActivationCommand<Object>>define(ActivationCommand.class, entity(ActivationCommand::entityId), noOtherKeys(), EntityStateMachine::onActivation);
-this.<Ring<Object>>define(Ring.class, entity(Ring::entityId), noOtherKeys(), EntityStateMachine::onTimer);
-this.<Import<Object>>define(Import.class, routedTo(Import::entityId), noOtherKeys(), EntityStateMachine::onImport);
-this.<ForgetImport<Object>>defineEffect(ForgetImport.class, routedTo(ForgetImport::entityId), noOtherKeys(), EntityStateMachine::onForgetImport);
-this.<Delete<Object>>defineEffect(Delete.class, routedTo(Delete::entityId), noOtherKeys(), EntityStateMachine::onDelete);
-this.<Erase<Object>>defineEffect(Erase.class, entity(Erase::entityId), noOtherKeys(), EntityStateMachine::onErase);
-this.<Count<Object>>defineEffect(Count.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onCount);
-this.<GetGroups<Object>>defineEffect(GetGroups.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onGetGroups);
-this.<ListIds<Object>>defineEffect(ListIds.class, wholeGroup(), (type, table, command) -> List.of(PageQuery.of(type, table, EntityTypeKey.SLICES, command.after(), command.limit())), EntityStateMachine::onListIds);
-this.<ViewRequest<Object>>defineEffect(ViewRequest.class, wholeGroup(), noOtherKeys(), onlyAsRead());
-this.<ExtendedViewRequest<Object>>defineEffect(ExtendedViewRequest.class, wholeGroup(), noOtherKeys(), onlyAsRead());
-defineSplits(); defineRebuilds(); }
+        this.<ShardingEnvelope<Object>>define(
+                ShardingEnvelope.class,
+                routedTo(ShardingEnvelope::entityId),
+                noOtherKeys(),
+                EntityStateMachine::onEnvelope);
+        this.<ActivationCommand<Object>>define(
+                ActivationCommand.class,
+                entity(ActivationCommand::entityId),
+                noOtherKeys(),
+                EntityStateMachine::onActivation);
+        this.<Ring<Object>>define(Ring.class, entity(Ring::entityId), noOtherKeys(), EntityStateMachine::onTimer);
+        this.<Import<Object>>define(
+                Import.class, routedTo(Import::entityId), noOtherKeys(), EntityStateMachine::onImport);
+        this.<ForgetImport<Object>>defineEffect(
+                ForgetImport.class,
+                routedTo(ForgetImport::entityId),
+                noOtherKeys(),
+                EntityStateMachine::onForgetImport);
+        this.<Delete<Object>>defineEffect(
+                Delete.class, routedTo(Delete::entityId), noOtherKeys(), EntityStateMachine::onDelete);
+        this.<Erase<Object>>defineEffect(
+                Erase.class, entity(Erase::entityId), noOtherKeys(), EntityStateMachine::onErase);
+        this.<Count<Object>>defineEffect(Count.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onCount);
+        this.<GetGroups<Object>>defineEffect(
+                GetGroups.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onGetGroups);
+        this.<ListIds<Object>>defineEffect(
+                ListIds.class,
+                wholeGroup(),
+                (type, table, command) ->
+                        List.of(PageQuery.of(type, table, EntityTypeKey.SLICES, command.after(), command.limit())),
+                EntityStateMachine::onListIds);
+        this.<ViewRequest<Object>>defineEffect(ViewRequest.class, wholeGroup(), noOtherKeys(), onlyAsRead());
+        this.<ExtendedViewRequest<Object>>defineEffect(
+                ExtendedViewRequest.class, wholeGroup(), noOtherKeys(), onlyAsRead());
+        defineSplits();
+        defineRebuilds();
+    }
 
- private void defineSplits() {
-this.<GetLayout<Object>>defineEffect(GetLayout.class, wholeGroup(), noOtherKeys(), (host, table, command) -> host.splits().onGetLayout(table, command));
-this.<GetSlices<Object>>defineEffect(GetSlices.class, wholeGroup(), noOtherKeys(), (host, table, command) -> host.splits().onGetSlices(table, command));
-this.<UpdateSplit<Object>>defineEffect(UpdateSplit.class, wholeGroup(), noOtherKeys(), (host, table, command) -> host.splits().onUpdate(table, command));
-this.<MoveSlices<Object>>defineEffect(MoveSlices.class, wholeGroup(), noOtherKeys(), (host, table, command) -> host.splits().onMove(table, command));
-this.<ReleaseSlices<Object>>defineEffect(ReleaseSlices.class, wholeGroup(), noOtherKeys(), (host, table, command) -> host.splits().onRelease(table, command));
-this.<EraseMoved<Object>>defineEffect(EraseMoved.class, wholeGroup(), (type, table, command) -> List.of(command.entityId()), (host, table, command) -> host.splits().onEraseMoved(table, command));
-this.<CountSlices<Object>>defineEffect(CountSlices.class, wholeGroup(), noOtherKeys(), (host, table, command) -> host.splits().onCountSlices(table, command));
-this.<ListSlices<Object>>defineEffect(ListSlices.class, wholeGroup(), (type, table, command) -> List.of(PageQuery.of(type, table, command.endSlice(), command.after(), command.limit())), (host, table, command) -> host.splits().onListSlices(table, command));
-}
+    private void defineSplits() {
+        this.<GetLayout<Object>>defineEffect(
+                GetLayout.class,
+                wholeGroup(),
+                noOtherKeys(),
+                (host, table, command) -> host.splits().onGetLayout(table, command));
+        this.<GetSlices<Object>>defineEffect(
+                GetSlices.class,
+                wholeGroup(),
+                noOtherKeys(),
+                (host, table, command) -> host.splits().onGetSlices(table, command));
+        this.<UpdateSplit<Object>>defineEffect(
+                UpdateSplit.class,
+                wholeGroup(),
+                noOtherKeys(),
+                (host, table, command) -> host.splits().onUpdate(table, command));
+        this.<MoveSlices<Object>>defineEffect(
+                MoveSlices.class,
+                wholeGroup(),
+                noOtherKeys(),
+                (host, table, command) -> host.splits().onMove(table, command));
+        this.<ReleaseSlices<Object>>defineEffect(
+                ReleaseSlices.class,
+                wholeGroup(),
+                noOtherKeys(),
+                (host, table, command) -> host.splits().onRelease(table, command));
+        this.<EraseMoved<Object>>defineEffect(
+                EraseMoved.class,
+                wholeGroup(),
+                (type, table, command) -> List.of(command.entityId()),
+                (host, table, command) -> host.splits().onEraseMoved(table, command));
+        this.<CountSlices<Object>>defineEffect(
+                CountSlices.class,
+                wholeGroup(),
+                noOtherKeys(),
+                (host, table, command) -> host.splits().onCountSlices(table, command));
+        this.<ListSlices<Object>>defineEffect(
+                ListSlices.class,
+                wholeGroup(),
+                (type, table, command) ->
+                        List.of(PageQuery.of(type, table, command.endSlice(), command.after(), command.limit())),
+                (host, table, command) -> host.splits().onListSlices(table, command));
+    }
 
- private void defineRebuilds() {
-this.<Rebuild<Object>>defineEffect(Rebuild.class, entity(Rebuild::entityId), noOtherKeys(), (host, table, command) -> host.rebuilds().onRebuild(table, command));
-this.<ListEntities<Object>>defineEffect(ListEntities.class, wholeGroup(), (type, table, command) -> table.rangeOrAll().contains(command.slice()) ? List.of(RebuildHandler.pageOf(table, command)) : List.of(), (host, table, command) -> host.rebuilds().onListEntities(table, command));
-this.<Inspect<Object>>defineEffect(Inspect.class, wholeGroup(), (type, table, command) -> List.of(command.entityId()), (host, table, command) -> host.rebuilds().onInspect(table, command));
-this.<Export<Object>>defineEffect(Export.class, wholeGroup(), (type, table, command) -> command.selection() instanceof RebuildCommand.States states ? states.entityIds() : List.of(), (host, table, command) -> host.rebuilds().onExport(table, command));
-this.<Recover<Object>>defineEffect(Recover.class, entity(Recover::entityId), noOtherKeys(), EntityStateMachine::onRecover);
+    private void defineRebuilds() {
+        this.<Rebuild<Object>>defineEffect(
+                Rebuild.class,
+                entity(Rebuild::entityId),
+                noOtherKeys(),
+                (host, table, command) -> host.rebuilds().onRebuild(table, command));
+        this.<ListEntities<Object>>defineEffect(
+                ListEntities.class,
+                wholeGroup(),
+                (type, table, command) -> table.rangeOrAll().contains(command.slice())
+                        ? List.of(RebuildHandler.pageOf(table, command))
+                        : List.of(),
+                (host, table, command) -> host.rebuilds().onListEntities(table, command));
+        this.<Inspect<Object>>defineEffect(
+                Inspect.class,
+                wholeGroup(),
+                (type, table, command) -> List.of(command.entityId()),
+                (host, table, command) -> host.rebuilds().onInspect(table, command));
+        this.<Export<Object>>defineEffect(
+                Export.class,
+                wholeGroup(),
+                (type, table, command) ->
+                        command.selection() instanceof RebuildCommand.States states ? states.entityIds() : List.of(),
+                (host, table, command) -> host.rebuilds().onExport(table, command));
+        this.<Recover<Object>>defineEffect(
+                Recover.class, entity(Recover::entityId), noOtherKeys(), EntityStateMachine::onRecover);
     }
 
     @SuppressWarnings("unchecked") // A definition is looked up by the class of the command.
-    private <C> void define(Class<? super C> type, Addressee<C> addressee, OtherKeys<C> otherKeys, Handler<C, Decision<EntityEvent, EntityTable>> handler) {
+    private <C> void define(
+            Class<? super C> type,
+            Addressee<C> addressee,
+            OtherKeys<C> otherKeys,
+            Handler<C, Decision<EntityEvent, EntityTable>> handler) {
         definitions.put(type, (Definition<Object>) new Definition<C>(addressee, otherKeys, handler));
     }
 
     /** Defines a command that calls no handler of an active entity. */
-    private <C> void defineEffect(Class<? super C> type, Addressee<C> addressee, OtherKeys<C> otherKeys, Handler<C, Effect<EntityEvent, EntityTable>> handler) {
-        define(type, addressee, otherKeys, (host, table, command) -> host.decide(table, handler.handle(host, table, command)));
+    private <C> void defineEffect(
+            Class<? super C> type,
+            Addressee<C> addressee,
+            OtherKeys<C> otherKeys,
+            Handler<C, Effect<EntityEvent, EntityTable>> handler) {
+        define(
+                type,
+                addressee,
+                otherKeys,
+                (host, table, command) -> host.decide(table, handler.handle(host, table, command)));
     }
 
     private static <C> Addressee<C> routedTo(Function<C, @Nullable String> id) {
@@ -126,9 +216,13 @@ this.<Recover<Object>>defineEffect(Recover.class, entity(Recover::entityId), noO
         return (type, table, command) -> List.of();
     }
 
-    private static <C> Handler<C, Effect<EntityEvent, EntityTable>> onlyAsRead() { return (host, table, command) -> { throw new IllegalArgumentException("A view is queried with a read, not with a command"); }; }
+    private static <C> Handler<C, Effect<EntityEvent, EntityTable>> onlyAsRead() {
+        return (host, table, command) -> {
+            throw new IllegalArgumentException("A view is queried with a read, not with a command");
+        };
+    }
 
- static Set<Class<?>> definedClasses() {
+    static Set<Class<?>> definedClasses() {
         return Set.copyOf(ALL.definitions.keySet());
     }
 
@@ -151,10 +245,13 @@ this.<Recover<Object>>defineEffect(Recover.class, entity(Recover::entityId), noO
     }
 
     @SuppressWarnings("unchecked") // The host and the command have the same type argument.
-    static <Command> Decision<EntityEvent, EntityTable> handle(EntityStateMachine<Command> host, EntityTable table, EntityCommand<Command> command) {
+    static <Command> Decision<EntityEvent, EntityTable> handle(
+            EntityStateMachine<Command> host, EntityTable table, EntityCommand<Command> command) {
         Definition<Object> definition = ALL.definitions.get(command.getClass());
         if (definition == null) {
-            throw new IllegalArgumentException(command.getClass().getName() + " is not a command of a group of entities. To send a command to an entity, put it in a ShardingEnvelope.");
+            throw new IllegalArgumentException(
+                    command.getClass().getName()
+                            + " is not a command of a group of entities. To send a command to an entity, put it in a ShardingEnvelope.");
         }
         return definition.handler.handle((EntityStateMachine<Object>) host, table, command);
     }

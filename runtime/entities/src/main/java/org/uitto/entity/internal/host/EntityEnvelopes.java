@@ -35,8 +35,11 @@ record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int configuredGr
 
     /** Like {@link EntityCommands#entityOf}, but also for the commands of the layers above. */
     static @Nullable String addresseeOf(Object command) {
-        if (command instanceof EntityCommand) { return EntityCommands.entityOf(command); }
-        else if (command instanceof Addressed addressed) { return addressed.entityId(); }
+        if (command instanceof EntityCommand) {
+            return EntityCommands.entityOf(command);
+        } else if (command instanceof Addressed addressed) {
+            return addressed.entityId();
+        }
         return command instanceof KeyTask task ? task.entityId() : null;
     }
 

@@ -186,13 +186,20 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         return events.decide(entities, effect);
     }
 
-    SplitHandler splits() { return splits; }
+    SplitHandler splits() {
+        return splits;
+    }
 
- RebuildHandler<Command> rebuilds() { return Objects.requireNonNull(rebuilds, "A test kit retains no events"); }
+    RebuildHandler<Command> rebuilds() {
+        return Objects.requireNonNull(rebuilds, "A test kit retains no events");
+    }
 
-Decision<EntityEvent, EntityTable> onEnvelope(EntityTable entities, ShardingEnvelope<Command> envelope) {
-        if (envelope.message() instanceof StartEntity) { return leader == null ? Decision.none(entities) : leader.start(entities, counted(envelope)); }
-return invoker.startForClient(entities, counted(envelope)).handle(envelope.message(), ActivationHandler.Source.CLIENT);
+    Decision<EntityEvent, EntityTable> onEnvelope(EntityTable entities, ShardingEnvelope<Command> envelope) {
+        if (envelope.message() instanceof StartEntity) {
+            return leader == null ? Decision.none(entities) : leader.start(entities, counted(envelope));
+        }
+        return invoker.startForClient(entities, counted(envelope))
+                .handle(envelope.message(), ActivationHandler.Source.CLIENT);
     }
 
     Decision<EntityEvent, EntityTable> onActivation(EntityTable entities, ActivationCommand<Command> own) {
@@ -200,7 +207,9 @@ return invoker.startForClient(entities, counted(envelope)).handle(envelope.messa
     }
 
     Decision<EntityEvent, EntityTable> onTimer(EntityTable entities, Ring<Command> fired) {
-        return fired.entityId().equals(GroupCount.TIMER_ID) ? decide(entities, groupCount.onTimer(entities)) : timers.onTimer(entities, fired);
+        return fired.entityId().equals(GroupCount.TIMER_ID)
+                ? decide(entities, groupCount.onTimer(entities))
+                : timers.onTimer(entities, fired);
     }
 
     Decision<EntityEvent, EntityTable> onImport(EntityTable entities, Import<Command> batch) {
@@ -209,7 +218,7 @@ return invoker.startForClient(entities, counted(envelope)).handle(envelope.messa
 
     Effect<EntityEvent, EntityTable> onForgetImport(EntityTable entities, ForgetImport<Command> forget) {
         entities.findOwned(key, forget.entityId()); // Rejects an entity of another group.
-return importer.onForget(forget);
+        return importer.onForget(forget);
     }
 
     Effect<EntityEvent, EntityTable> onRecover(EntityTable entities, EntityRecovery.Recover<Command> recover) {
@@ -217,23 +226,29 @@ return importer.onForget(forget);
     }
 
     Effect<EntityEvent, EntityTable> onCount(EntityTable entities, Count<Command> count) {
-        splits.requireUnsplit(entities); return effects.reply(count.replyTo(), entities.count());
+        splits.requireUnsplit(entities);
+        return effects.reply(count.replyTo(), entities.count());
     }
 
     Effect<EntityEvent, EntityTable> onGetGroups(EntityTable entities, GetGroups<Command> query) {
-        splits.requireInitialLayout(entities); return groupCount.onQuery(entities, query);
+        splits.requireInitialLayout(entities);
+        return groupCount.onQuery(entities, query);
     }
 
     Effect<EntityEvent, EntityTable> onListIds(EntityTable entities, ListIds<Command> list) {
-        splits.requireUnsplit(entities); return effects.reply(list.replyTo(), entities.page(PageQuery.of(key, entities, EntityTypeKey.SLICES, list.after(), list.limit())));
+        splits.requireUnsplit(entities);
+        return effects.reply(
+                list.replyTo(),
+                entities.page(PageQuery.of(key, entities, EntityTypeKey.SLICES, list.after(), list.limit())));
     }
 
     Effect<EntityEvent, EntityTable> onDelete(EntityTable entities, Delete<Command> delete) {
-        String id = delete.entityId(); boolean exists = entities.findOwned(key, id) != null; return !exists && entities.mailboxOf(id).isEmpty() ? effects.reply(delete.replyTo(), false) : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), after -> exists);
+        String id = delete.entityId();
+        boolean exists = entities.findOwned(key, id) != null;
+        return !exists && entities.mailboxOf(id).isEmpty()
+                ? effects.reply(delete.replyTo(), false)
+                : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), after -> exists);
     }
-
-    
-
 
     Effect<EntityEvent, EntityTable> onErase(EntityTable entities, EntityCommand.Erase<Command> erase) {
         String id = erase.entityId();

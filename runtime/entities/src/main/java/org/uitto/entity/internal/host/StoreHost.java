@@ -26,8 +26,11 @@ record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system,
             keys.accept(id);
         }
         EntityCommands.otherKeysOf(definition.key, table, commandOrEvent).forEach(keys);
-if (commandOrEvent instanceof KeyTask task) { task.reads().forEach(keys); }
-else if (id != null && EntityEnvelopes.messageIn(commandOrEvent) instanceof KeyedCommand keyed) { keys.accept(KeyRows.keyOf(definition.key.sliceOf(id), id, keyed.key())); }
+        if (commandOrEvent instanceof KeyTask task) {
+            task.reads().forEach(keys);
+        } else if (id != null && EntityEnvelopes.messageIn(commandOrEvent) instanceof KeyedCommand keyed) {
+            keys.accept(KeyRows.keyOf(definition.key.sliceOf(id), id, keyed.key()));
+        }
     }
 
     @Override

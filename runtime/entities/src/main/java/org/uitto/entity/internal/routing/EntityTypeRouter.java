@@ -47,7 +47,7 @@ public final class EntityTypeRouter {
     private final EntityNode node;
     private final EntityTypeKey<?> key;
     private final Function<Object, @Nullable String> routingIds;
- private final LayoutReader reader;
+    private final LayoutReader reader;
     private final CommandRouter router;
 
     /** The first query while it is in progress; null before it, and after it has failed. */
@@ -67,7 +67,8 @@ public final class EntityTypeRouter {
      * @throws org.uitto.InvalidSettings if neither members nor contact points are configured
      */
     /** @param routingIds returns the entity whose group must get a command; null if its sender chooses the group */
- public EntityTypeRouter(EntityNode node, EntityTypeKey<?> key, Function<Object, @Nullable String> routingIds) { this.routingIds = routingIds;
+    public EntityTypeRouter(EntityNode node, EntityTypeKey<?> key, Function<Object, @Nullable String> routingIds) {
+        this.routingIds = routingIds;
         this.node = node;
         this.key = key;
         this.reader = new LayoutReader(node, key);
@@ -241,7 +242,8 @@ public final class EntityTypeRouter {
 
     /** Returns the slice of the entity that a command is for; -1 if it is for a whole group, or an erasure, whose sender must know the owner. */
     private int sliceOf(Object command) {
-        String id = routingIds.apply(command); return id != null ? key.sliceOf(id) : -1;
+        String id = routingIds.apply(command);
+        return id != null ? key.sliceOf(id) : -1;
     }
 
     /** Runs a read-only command on a replica of the entity's group. */

@@ -75,30 +75,30 @@ public final class SplitHandler {
     }
 
     public Effect<EntityEvent, EntityTable> onGetLayout(EntityTable entities, SplitCommand.GetLayout<?> query) {
-            return effects.reply(query.replyTo(), entities.layout());
-        }
+        return effects.reply(query.replyTo(), entities.layout());
+    }
 
     public Effect<EntityEvent, EntityTable> onGetSlices(EntityTable entities, SplitCommand.GetSlices<?> query) {
-            SliceRange own = entities.rangeOrAll();
-            return effects.reply(
-                    query.replyTo(),
-                    new SplitCommand.Slices(
-                            own.firstSlice(),
-                            own.endSlice(),
-                            entities.splitState().handover() != null,
-                            node.problem().get()));
-        }
+        SliceRange own = entities.rangeOrAll();
+        return effects.reply(
+                query.replyTo(),
+                new SplitCommand.Slices(
+                        own.firstSlice(),
+                        own.endSlice(),
+                        entities.splitState().handover() != null,
+                        node.problem().get()));
+    }
 
     public Effect<EntityEvent, EntityTable> onRelease(EntityTable entities, SplitCommand.ReleaseSlices<?> release) {
-            EntityTable handover = entities.splitState().handover();
-            return handover != null && handover.rangeOrAll().number() == release.group()
-                    ? effects.persist(new SlicesReleased(release.group())).thenReply(release.replyTo(), after -> true)
-                    : effects.reply(release.replyTo(), true);
-        }
+        EntityTable handover = entities.splitState().handover();
+        return handover != null && handover.rangeOrAll().number() == release.group()
+                ? effects.persist(new SlicesReleased(release.group())).thenReply(release.replyTo(), after -> true)
+                : effects.reply(release.replyTo(), true);
+    }
 
     public Effect<EntityEvent, EntityTable> onCountSlices(EntityTable entities, SplitCommand.CountSlices<?> count) {
-            return effects.reply(count.replyTo(), entities.count(ownedUpTo(entities, count.endSlice())));
-        }
+        return effects.reply(count.replyTo(), entities.count(ownedUpTo(entities, count.endSlice())));
+    }
 
     public Effect<EntityEvent, EntityTable> onListSlices(EntityTable entities, SplitCommand.ListSlices<?> list) {
         ownedUpTo(entities, list.endSlice()); // Refuses slices that have moved.

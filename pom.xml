@@ -98,6 +98,8 @@
     <tests.at-once>1</tests.at-once>
     <!-- As in .mvn/jvm.config: tests end before the second compiler would pay, and need half the processor time without it. -->
     <tests.jit-level>1</tests.jit-level>
+    <!-- The number of processors that the tests see, which selects the event loop or thread pools; -1 for the machine's. -->
+    <tests.processors>-1</tests.processors>
     <warnings.fail>true</warnings.fail>
     <!-- Whether to omit the runnable jars. -->
     <shade.skip>false</shade.skip>
@@ -409,7 +411,7 @@
         <version>3.6.1</version>
         <configuration>
           <!-- Level 1 would shrink the code cache to 48 MB, and each growth of the metaspace would cause a full collection. -->
-          <argLine>@{argLine} ${tests.logging} -Duitto.test.logs=${tests.logs} -Duitto.test.surefire-summary=${surefire.printSummary} -Duitto.test.few-seeds=${tests.few-seeds} -Xmx2g -XX:TieredStopAtLevel=${tests.jit-level} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
+          <argLine>@{argLine} ${tests.logging} -Duitto.test.logs=${tests.logs} -Duitto.test.surefire-summary=${surefire.printSummary} -Duitto.test.few-seeds=${tests.few-seeds} -Xmx2g -XX:ActiveProcessorCount=${tests.processors} -XX:TieredStopAtLevel=${tests.jit-level} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
           <!-- Each test class has a process to itself while it runs. -->
           <forkCount>${tests.at-once}</forkCount>
           <trimStackTrace>false</trimStackTrace>

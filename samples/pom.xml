@@ -211,7 +211,7 @@
           <systemPropertyVariables>
             <!-- The nodes that tests start live for seconds: the optimizing compiler would only take the processor from them,
                  and to verify the same classes at each start an eighth of it. -->
-            <uitto-nodes.java-options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${nodes.archive-options}</uitto-nodes.java-options>
+            <uitto-nodes.java-options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ActiveProcessorCount=${tests.processors} ${nodes.archive-options}</uitto-nodes.java-options>
             <uitto-nodes.class-path>${nodes.class-path}</uitto-nodes.class-path>
           </systemPropertyVariables>
         </configuration>
@@ -352,7 +352,7 @@
                 </goals>
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-jar ${project.build.directory}/uitto-samples.jar demo ${demo.args}</commandlineArgs>
+                  <commandlineArgs>-jar "${project.build.directory}/uitto-samples.jar" demo ${demo.args}</commandlineArgs>
                   <inheritIo>true</inheritIo>
                 </configuration>
               </execution>

@@ -21,6 +21,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The number of processors that the tests see; -1 for the machine's. -->
+    <tests.processors>-1</tests.processors>
   </properties>
 
   <dependencyManagement>
@@ -72,7 +74,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ActiveProcessorCount=${tests.processors}</argLine>
         </configuration>
         <executions>
           <execution>

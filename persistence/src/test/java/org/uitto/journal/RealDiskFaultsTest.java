@@ -1,5 +1,6 @@
 package org.uitto.journal;
 
+import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -40,6 +41,7 @@ final class RealDiskFaultsTest {
     private final List<String> warnings = new ArrayList<>();
 
     private static String run(String... command) throws IOException, InterruptedException {
+        Programs.assumeLinuxWith(command[0]);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int exitCode = process.waitFor();

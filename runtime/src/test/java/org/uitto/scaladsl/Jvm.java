@@ -1,5 +1,6 @@
 package org.uitto.scaladsl;
 
+import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -37,10 +38,7 @@ record Jvm(Path folder) {
 
     /** Returns the class path of artifacts, given as {@code group:artifact:version}, and of their dependencies. */
     String resolve(String... artifacts) throws IOException, InterruptedException {
-        assumeTrue(
-                Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-                        .anyMatch(bin -> Files.isExecutable(Path.of(bin, "mvn"))),
-                "mvn is not installed");
+        Programs.assumeInstalled("mvn");
         String coordinates = "<groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>";
         Files.writeString(
                 folder.resolve("pom.xml"),

@@ -1,5 +1,6 @@
 package org.uitto.samples;
 
+import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -117,6 +118,7 @@ class BackupPipeTest {
     @Tag("thorough")
     @Test
     void aNamedPipeWorksInBothDirections() throws IOException, InterruptedException {
+        Programs.assumeInstalled("mkfifo");
         String pipe = folder.resolve("fifo").toString();
         assertEquals(0, new ProcessBuilder("mkfifo", pipe).start().waitFor());
 

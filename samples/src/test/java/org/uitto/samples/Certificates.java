@@ -1,5 +1,6 @@
 package org.uitto.samples;
 
+import org.uitto.internal.testing.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -67,6 +68,7 @@ final class Certificates {
     }
 
     static Outcome run(String password, List<String> command) throws IOException, InterruptedException {
+        Programs.assumeOpenSsl();
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("UITTO_TLS_PASSWORD", password);
         Process process = builder.start();

@@ -1,5 +1,6 @@
 package org.uitto.samples;
 
+import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,6 +54,7 @@ class CompletionTest {
     }
 
     private static String run(String... command) throws IOException, InterruptedException {
+        Programs.assumeInstalled(command[0]);
         Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
@@ -74,10 +76,6 @@ class CompletionTest {
     @ParameterizedTest
     @ValueSource(strings = {"bash", "zsh"})
     void theScriptIsValidInEachShell(String shell) throws IOException, InterruptedException {
-        Assumptions.assumeTrue(
-                Stream.of("/bin", "/usr/bin").anyMatch(bin -> Files.isExecutable(Path.of(bin, shell))),
-                () -> "no " + shell);
-
         assertEquals("", run(shell, "-n", "uitto"));
         assertEquals("", run(shell, "-n", "uitto-samples"));
     }

@@ -1,5 +1,6 @@
 package org.uitto.samples;
 
+import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -141,8 +142,7 @@ class UserInputTest {
 
     private static void checkTerminal(LocalCluster cluster) throws IOException, InterruptedException {
         Path recorder = Path.of("/usr/bin/script");
-        Assumptions.assumeTrue(
-                Files.isExecutable(recorder), "the script program, which provides a terminal, is not installed");
+        Programs.assumeLinuxWith(recorder.toString());
         String command =
                 "\"$JAVA\" -XX:TieredStopAtLevel=1 -cp \"$CLASSES\" org.uitto.samples.Main kv get \"$KEY\" --config \"$CLIENT\""
                         + " --timeout 120 < /dev/null";

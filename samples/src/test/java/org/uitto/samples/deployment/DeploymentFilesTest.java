@@ -242,7 +242,7 @@ class DeploymentFilesTest {
         Path launcher = Path.of("../config/uitto-java").toRealPath();
         Path unit = Files.writeString(
                 folder.resolve("uitto.service"),
-                Files.readString(SERVICE).replace("/opt/uitto/uitto-java", launcher.toString()));
+                Files.readString(SERVICE).replace("/opt/uitto/uitto-java", "\"" + launcher + "\""));
         Process verify;
         try {
             verify = new ProcessBuilder("systemd-analyze", "verify", "--man=no", unit.toString())

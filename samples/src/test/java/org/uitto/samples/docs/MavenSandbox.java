@@ -1,5 +1,6 @@
 package org.uitto.samples.docs;
 
+import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -20,10 +21,7 @@ final class MavenSandbox {
     private final Path folder;
 
     MavenSandbox(Path folder) throws IOException {
-        assumeTrue(
-                Arrays.stream(System.getenv("PATH").split(":", -1))
-                        .anyMatch(bin -> Files.isExecutable(Path.of(bin, "mvn"))),
-                "mvn is not installed");
+        Programs.assumeInstalled("mvn");
         this.folder = folder;
         linkUserRepository();
     }

@@ -1,5 +1,6 @@
 package org.uitto.tools.terminal;
 
+import org.uitto.internal.testing.Programs;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,7 @@ public final class PseudoTerminal {
 
     /** Returns a process that runs the shell command {@code command} in {@code folder} on a pseudo-terminal. */
     public static ProcessBuilder running(String command, Path folder) {
-        Assumptions.assumeTrue(
-                Files.isExecutable(RECORDER), "the script program, which provides a terminal, is not installed");
+        Programs.assumeLinuxWith(RECORDER.toString());
         ProcessBuilder builder = new ProcessBuilder(RECORDER.toString(), "-qec", command, "/dev/null")
                 .directory(folder.toFile())
                 .redirectErrorStream(true);

@@ -23,8 +23,7 @@ public final class DebianEtcd implements AutoCloseable {
 
     /** Whether {@code program} is on the path. */
     public static boolean has(String program) {
-        return Stream.of(String.valueOf(System.getenv("PATH")).split(":"))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+        return Programs.isInstalled(program);
     }
 
     /** Starts etcd and waits until it listens. */

@@ -1,5 +1,6 @@
 package org.uitto.tools.tls;
 
+import org.uitto.internal.testing.Programs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -109,6 +110,7 @@ class ServerTlsTest {
     }
 
     private void run(String... commands) throws Exception {
+        Programs.assumeOpenSsl();
         Process shell = new ProcessBuilder("sh", "-ec", String.join("\n", commands))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.nemesis;
 
+import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -33,6 +34,7 @@ class FaultToolsTest {
     }
 
     private static void assume(Preparation preparation) {
+        Programs.assumeLinuxWith();
         try {
             preparation.make();
         } catch (UnsupportedFaultException e) {

@@ -365,7 +365,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "org.uitto.replicated..", "org.uitto.entity..", "org.uitto.events..", "org.uitto.testkit..")
             .and()
-            .haveNameNotMatching(".*\\.(FutureDependents|DefaultImplementationLoader|RandomSeeder)(\\$.*)?")
+            .haveNameNotMatching(".*\\.(DefaultImplementationLoader|RandomSeeder)(\\$.*)?")
             .should()
             .callMethodWhere(target(nameMatching("(try)?[sS]etAccessible|privateLookupIn")));
 

@@ -185,7 +185,7 @@ class BlockingHandlerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"handler", "thenRun"})
-    void anAskSurvivesTheWaitForAnotherFuture(String where) {
+    void anAskSurvivesAShortWaitForAnotherFuture(String where) {
         for (Function<CompletionStage<String>, String> waiting : List.<Function<CompletionStage<String>, String>>of(
                 BlockingHandlerTest::await, BlockingHandlerTest::awaitInScala, BlockingHandlerTest::awaitWithLatch)) {
             CompletableFuture<CompletionStage<String>> both = new CompletableFuture<>();

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicationException;
 
 /**
- * Fails an ask that a leader's handler has sent to its own group, if that handler then waits for its result. The group handles nothing
- * until the handler returns, so no reply can come.
+ * Fails an ask that a leader's handler has sent to its own group, if that handler then stays parked for a second. The group handles
+ * nothing until the handler returns, so no reply can come. The JDK does not tell which future a thread waits for, so any future, latch or lock counts.
  */
 public final class DeadlockDetector {
     private static final long CHECK_INTERVAL_MILLIS = 50;
 
-    /** An ask: its promise, and the callback that fails it. */
-    private record Ask(Object promise, Consumer<ReplicationException> failure) {}
+    /** The number of consecutive checks that must find the handler parked. A pause of the process counts as one. */
+    private static final int PARKED_CHECKS = 20;
 
     /** The detector of the replica that runs on each thread. */
     private static final ThreadLocal<@Nullable DeadlockDetector> RUNNING = new ThreadLocal<>();
@@ -30,8 +30,8 @@ public final class DeadlockDetector {
     private final String group;
     private final BooleanSupplier isLeader;
 
-    /** The running handler's asks; null if it has sent none. Replaced only on the replica's thread. */
-    private volatile @Nullable Queue<Ask> asks;
+    /** The callbacks that fail the running handler's asks; null if it has sent none. Replaced only on the replica's thread. */
+    private volatile @Nullable Queue<Consumer<ReplicationException>> asks;
 
     /** @param isLeader called on the replica's thread */
     public DeadlockDetector(ActorSystem system, String group, BooleanSupplier isLeader) {
@@ -66,43 +66,43 @@ public final class DeadlockDetector {
         if (running != null
                 && system.equals(running.system)
                 && group.equals(running.group)
-                && running.isLeader.getAsBoolean()) {
-            ReplyTargets.promiseOf(command).ifPresent(promise -> running.add(new Ask(promise, failure.get())));
+                && running.isLeader.getAsBoolean() && ReplyTargets.isFromLocalAsk(command)) {
+running.add(failure.get());
         }
     }
 
-    private void add(Ask ask) {
-        Queue<Ask> own = asks;
+    private void add(Consumer<ReplicationException> ask) {
+        Queue<Consumer<ReplicationException>> own = asks;
         if (own == null) {
             own = new ConcurrentLinkedQueue<>();
             asks = own;
-            checkLater(own, Thread.currentThread());
+            checkLater(own, Thread.currentThread(), 0);
         }
         own.add(ask);
     }
 
     /** Uses the JVM's timer, because the handler may block the only thread of a simulation. */
-    private void checkLater(Queue<Ask> own, Thread thread) {
+    private void checkLater(Queue<Consumer<ReplicationException>> own, Thread thread, int parkedBefore) {
         CompletableFuture.delayedExecutor(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(() -> check(own, thread));
+                .execute(() -> check(own, thread, parkedBefore));
     }
 
     @SuppressWarnings("ReferenceEquality") // Each handler has its own queue.
-    private void check(Queue<Ask> own, Thread thread) {
-        Object blocker = LockSupport.getBlocker(thread);
+    private void check(Queue<Consumer<ReplicationException>> own, Thread thread, int parkedBefore) {
+        int parked = LockSupport.getBlocker(thread) == null ? 0 : parkedBefore + 1;
         if (asks != own) {
             return;
         }
-        for (Ask ask : List.copyOf(own)) {
-            if (blocker != null && FutureDependents.include(ask.promise, blocker)) {
-                own.remove(ask);
-                ask.failure.accept(
+        if (parked == PARKED_CHECKS) {
+for (Consumer<ReplicationException> ask : List.copyOf(own)) {
+own.remove(ask);
+ask.accept(
                         new ReplicationException.UnknownOutcome(
                                 "A handler of group " + group
                                         + " has asked its own group and blocks, but the group can reply only after that handler has returned. The"
                                         + " command may still be handled then. Do not wait in a handler: use thenSend, or send the reply on as a command."));
             }
         }
-        checkLater(own, thread);
+        checkLater(own, thread, parked % PARKED_CHECKS);
     }
 }

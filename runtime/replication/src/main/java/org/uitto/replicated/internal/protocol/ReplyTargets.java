@@ -84,11 +84,9 @@ public final class ReplyTargets {
         return ref instanceof ActorRefAdapter<?> adapter && adapter.classicRef() instanceof PromiseActorRef;
     }
 
-    /** Returns the promise of the ask in this process that has sent {@code command}, if one has. */
-    static Optional<Object> promiseOf(Object command) {
-        return of(command)
-                .filter(ReplyTargets::isLocalAsk)
-                .map(ref -> ((PromiseActorRef) ((ActorRefAdapter<?>) ref).classicRef()).result());
+    /** Returns whether an ask in this process has sent {@code command}. */
+    static boolean isFromLocalAsk(Object command) {
+        return of(command).filter(ReplyTargets::isLocalAsk).isPresent();
     }
 
     /** Returns whether {@code ref} can observe the order and the number of its messages, unlike an ask, a stream or the ignore reference. */

@@ -1,5 +1,13 @@
 package org.uitto.scaladsl;
 
+import org.uitto.ReplicatedActor;
+import org.uitto.LoopbackCluster;
+import org.uitto.Counter;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.Version;
+import java.util.concurrent.Semaphore;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.Config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -84,13 +92,53 @@ class PekkoVersionsTest {
         assertTrue(output.contains("both the Scala 2.13 and the Scala 3 build"), output);
     }
 
+    /** This version passes the journal's replies through a child actor of the plugin. */
+    @Test
+    void aBlockedDefaultDispatcherDoesNotStopWrites(@TempDir Path folder) throws Exception {
+        Jvm jvm = new Jvm(folder);
+        String classPath = String.join(
+                File.pathSeparator, jvm.withPekko("2.13", OLDEST), testClasses(), locationOf(Counter.class), locationOf(LoopbackCluster.class));
+
+        String output = jvm.java(classPath, BlockedWrite.class.getName(), List.of());
+
+        assertTrue(output.contains("Counted to 2 on Pekko " + OLDEST), output);
+    }
+
+    /** Writes before and while the only thread of the default dispatcher is blocked. */
+    static final class BlockedWrite {
+        private BlockedWrite() {}
+
+        public static void main(String[] arguments) {
+            Config settings = ConfigFactory.parseString("""
+                    pekko.actor.default-dispatcher { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 1 }
+                    """);
+            Semaphore blocked = new Semaphore(0);
+            Semaphore done = new Semaphore(0);
+            try (LoopbackCluster cluster = new LoopbackCluster(settings, "a")) {
+                ActorSystem<Void> system = cluster.startNode("a");
+                Raft.get(system).start(ReplicatedActor.of("counter", Counter::new));
+                LoopbackCluster.increment(system, "counter", 1);
+                system.executionContext().execute(() -> {
+                    blocked.release();
+                    done.acquireUninterruptibly();
+                });
+                blocked.acquireUninterruptibly();
+                try {
+                    System.out.println("Counted to " + LoopbackCluster.increment(system, "counter", 1) + " on Pekko " + Version.current());
+                } finally {
+                    done.release();
+                }
+            }
+        }
+    }
+
     /** Prints why Uitto does not start. */
     static final class Start {
         private Start() {}
 
         public static void main(String[] arguments) {
             try {
-                Raft.get(org.apache.pekko.actor.typed.ActorSystem.create(
+                Raft.get(ActorSystem.create(
                         org.apache.pekko.actor.typed.javadsl.Behaviors.empty(), "old"));
             } catch (org.apache.pekko.ConfigurationException e) {
                 System.out.println(e.getMessage());
@@ -102,7 +150,11 @@ class PekkoVersionsTest {
     }
 
     private static String testClasses() throws Exception {
-        return Path.of(Start.class
+        return locationOf(Start.class);
+}
+
+private static String locationOf(Class<?> type) throws Exception {
+return Path.of(type
                         .getProtectionDomain()
                         .getCodeSource()
                         .getLocation()

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.chaos;
 
+import java.util.Locale;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -263,7 +264,7 @@ final class ChaosRun implements Preset {
             faults.add(new FaultRecord(each.nemesis(), each.description(), startTimes.get(i), endNanos, healthyNanos));
         }
         if (healthy) {
-            run.log("healthy again after %.1f s".formatted((healthyNanos - endNanos) / 1e9));
+            run.log(String.format(Locale.ROOT, "healthy again after %.1f s", (healthyNanos - endNanos) / 1e9));
         } else {
             stall = Optional.of("not healthy " + Run.TIMEOUT.toSeconds() + " s after the end of "
                     + undone.stream().map(ActiveFault::description).toList() + ": " + monitor.describe());

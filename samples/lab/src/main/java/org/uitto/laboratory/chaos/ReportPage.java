@@ -1,5 +1,6 @@
 package org.uitto.laboratory.chaos;
 
+import java.util.Locale;
 import static org.uitto.laboratory.internal.chart.Chart.escaped;
 
 import java.io.IOException;
@@ -47,11 +48,11 @@ final class ReportPage {
                 .count();
         return tile(
                         "operations",
-                        "%,d".formatted(run.store().size() + run.counter().size()),
+                        String.format(Locale.ROOT, "%,d", run.store().size() + run.counter().size()),
                         "")
-                + tile("acknowledged", "%,d".formatted(run.count(Outcome.OK)), "answered")
-                + tile("failed", "%,d".formatted(run.count(Outcome.FAIL)), "failed")
-                + tile("unknown outcome", "%,d".formatted(run.count(Outcome.UNKNOWN)), "unknown")
+                + tile("acknowledged", String.format(Locale.ROOT, "%,d", run.count(Outcome.OK)), "answered")
+                + tile("failed", String.format(Locale.ROOT, "%,d", run.count(Outcome.FAIL)), "failed")
+                + tile("unknown outcome", String.format(Locale.ROOT, "%,d", run.count(Outcome.UNKNOWN)), "unknown")
                 + tile("faults", String.valueOf(run.faults().size()), "")
                 + tile("leaderships", String.valueOf(leaderships), "leader")
                 + tile("longest outage", Timeline.seconds(Outages.of(run).longestNanos()), "pause");

@@ -85,7 +85,7 @@ final class Timeline {
                 if (fault.nemesis() == nemesis) {
                     String family = family(nemesis);
                     String caption = fault.description()
-                            + "; healthy again %.1f s after its end".formatted(fault.recoverySeconds());
+                            + String.format(Locale.ROOT, "; healthy again %.1f s after its end", fault.recoverySeconds());
                     chart.bar("recovery " + family, fault.endNanos(), fault.healthyNanos(), y + 8, ROW - 14, caption);
                     chart.bar("fault " + family, fault.beginNanos(), fault.endNanos(), y + 4, ROW - 7, caption);
                 }
@@ -192,6 +192,6 @@ final class Timeline {
 
     /** Formats a duration in seconds. */
     static String seconds(long nanos) {
-        return "%.1f s".formatted(Duration.ofNanos(nanos).toMillis() / 1000.0);
+        return String.format(Locale.ROOT, "%.1f s", Duration.ofNanos(nanos).toMillis() / 1000.0);
     }
 }

@@ -17,11 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -168,6 +170,24 @@ class PublicApiRules {
                 .toList();
 
         assertEquals(List.of(), unmarked, "move these to an internal package, or add them to the Javadoc in pom.xml");
+    }
+
+    @ArchTest
+    static void theJavadocHidesInternalMembers(JavaClasses all) throws Exception {
+        Pattern shown = Pattern.compile("(?m)^ +@InternalApi");
+        List<Path> offenders = new ArrayList<>();
+        for (String type : documentedTypes(all)) {
+            for (String module : NestedModules.and("persistence")) {
+                Path file = Path.of("..", module, "src/main/java", type.replace('.', '/') + ".java");
+                String source = Files.exists(file) ? Files.readString(file) : "";
+                if (shown.matcher(source.replaceAll("@hidden\\s+\\*/(\\s+@.*)+", ""))
+                        .find()) {
+                    offenders.add(file);
+                }
+            }
+        }
+
+        assertEquals(List.of(), offenders, "end the Javadoc of each @InternalApi member with the tag @hidden");
     }
 
     @ArchTest

@@ -1,6 +1,5 @@
 package org.uitto.journal;
 
-import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.ChildJvm;
+import org.uitto.internal.testing.Programs;
 import org.uitto.journal.segment.EventWrite;
 import org.uitto.journal.segment.FileDirectory;
 import org.uitto.journal.segment.JournalException;

@@ -36,6 +36,7 @@ import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** A node refuses values that it could not read back, and serves commands of another serializer. */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class StoredValuesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Order> KEY = EntityTypeKey.create(Order.class, "Notes");

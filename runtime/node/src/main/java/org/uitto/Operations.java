@@ -348,6 +348,7 @@ public final class Operations {
      *
      * @return an action that uninstalls the tracer
      * @throws IllegalStateException if another tracer is installed
+     * @hidden
      */
     @InternalApi
     public Runnable follow(CommandTracer tracer) {
@@ -408,19 +409,31 @@ public final class Operations {
         return adminClient.ask(new GroupId(name), contact, SnapshotOutcome.class, TakeSnapshot::new, timeout);
     }
 
-    /** Returns this system's logins as an operator. Not for users. */
+    /**
+     * Returns this system's logins as an operator. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public OperatorLogins logins() {
         return adminClient.logins();
     }
 
-    /** Returns the checks that the split of an entity group needs. Not for users. */
+    /**
+     * Returns the checks that the split of an entity group needs. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public SplitChecks splitChecks() {
         return splitChecks;
     }
 
-    /** Leaves a group out of this node's status, readiness and metrics until {@code isInUse} completes. Not for users. */
+    /**
+     * Leaves a group out of this node's status, readiness and metrics until {@code isInUse} completes. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public void hideUntil(String name, CompletionStage<?> isInUse) {
         hosting.hideUntil(new GroupId(name), isInUse);

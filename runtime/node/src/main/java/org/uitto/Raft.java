@@ -60,7 +60,11 @@ public final class Raft implements Extension {
     private final LocalReplicaRunner hosting;
     private final Operations operations;
 
-    /** Assembles a node or client in {@code environment}. Not for users, who call {@link #get}. */
+    /**
+     * Assembles a node or client in {@code environment}. Not for users, who call {@link #get}.
+     *
+     * @hidden
+     */
     @InternalApi
     public Raft(NodeEnvironment environment) {
         this.environment = environment;
@@ -211,13 +215,21 @@ public final class Raft implements Extension {
         environment.watcher().add(actor);
     }
 
-    /** Returns the environment of this node or client. Not for users. */
+    /**
+     * Returns the environment of this node or client. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public NodeEnvironment environment() {
         return environment;
     }
 
-    /** Explains why the node at {@code contact} may not reply although its port is open. Blocks for up to a second. Not for users. */
+    /**
+     * Explains why the node at {@code contact} may not reply although its port is open. Blocks for up to a second. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public Optional<String> misaddressing(String contact) {
         return proxies.misaddressing(contact);
@@ -236,6 +248,7 @@ public final class Raft implements Extension {
      * Supports one reader at a time.
      *
      * @throws InvalidSettings if neither members nor contact points are configured
+     * @hidden
      */
     @InternalApi
     public EventPageSource eventPages(String name) {
@@ -244,7 +257,11 @@ public final class Raft implements Extension {
         return hosting.eventPages(group);
     }
 
-    /** Returns the name of the actor that was started on this node with {@code persistenceId}, or that runs here under that name. */
+    /**
+     * Returns the name of the actor that was started on this node with {@code persistenceId}, or that runs here under that name.
+     *
+     * @hidden
+     */
     @InternalApi
     public Optional<String> localActorOf(String persistenceId) {
         return hosting.groupOf(persistenceId)

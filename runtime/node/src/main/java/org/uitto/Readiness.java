@@ -20,8 +20,19 @@ public record Readiness(List<String> obstacles) {
         return obstacles.isEmpty();
     }
 
-    /** Returns the reasons why the node is not ready; the same as {@link #obstacles}. */
+    /** Returns the reasons why the node is not ready. */
     public List<String> reasons() {
+        return obstacles;
+    }
+
+    /**
+     * Returns the reasons why the node is not ready.
+     *
+     * @deprecated use {@link #reasons}
+     */
+    @Deprecated(since = "0.6.0")
+    @Override
+    public List<String> obstacles() {
         return obstacles;
     }
 }

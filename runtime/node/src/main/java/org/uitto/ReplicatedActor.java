@@ -82,7 +82,13 @@ public final class ReplicatedActor<Command> {
                 addresses);
     }
 
-    /** The former name of {@link #withInitialMembers}. */
+    /**
+     * Sets the initial members.
+     *
+     * @deprecated use {@link #withInitialMembers}
+     */
+    @Deprecated(since = "0.6.0")
+    @SuppressWarnings("InlineMeSuggester")
     public ReplicatedActor<Command> withFirstMembers(String... nodes) {
         return withInitialMembers(nodes);
     }
@@ -102,6 +108,7 @@ public final class ReplicatedActor<Command> {
      * preferred node. Used for sets of actors that should have different leaders.
      *
      * @param turn the actor's index in the set; the same on every node
+     * @hidden
      */
     @InternalApi
     public ReplicatedActor<Command> withLeaderInTurn(int turn) {
@@ -112,6 +119,7 @@ public final class ReplicatedActor<Command> {
      * Returns a copy that is bootstrapped by these nodes, whatever the settings list. All other nodes can only join it.
      *
      * @param byNode the address of each initial member, by node id; empty if the group already exists
+     * @hidden
      */
     @InternalApi
     public ReplicatedActor<Command> withInitialAddresses(Map<String, String> byNode) {
@@ -119,7 +127,11 @@ public final class ReplicatedActor<Command> {
                 group, factory, members, preferredNode, leaderIndex, Optional.of(Map.copyOf(byNode)));
     }
 
-    /** Returns what a node needs to start a replica. Not for users. */
+    /**
+     * Returns what a node needs to start a replica. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public ReplicaDefinition definition() {
         return new ReplicaDefinition(group, factory, members, preferredNode, leaderIndex, addresses);

@@ -63,10 +63,10 @@ class ReadinessTest {
     void aNodeIsReadyOnceAllItsReplicasParticipate() {
         try (LoopbackCluster cluster = new LoopbackCluster(IN_MEMORY, "a", "b", "c")) {
             ActorSystem<Void> a = cluster.startNode("a");
-            assertEquals(List.of("No replicated actor runs on this node yet."), of(a).obstacles());
+            assertEquals(List.of("No replicated actor runs on this node yet."), of(a).reasons());
 
             Raft.get(a).start(ReplicatedActor.of("one", Counter::new));
-            List<String> alone = of(a).obstacles();
+            List<String> alone = of(a).reasons();
             assertEquals(1, alone.size());
             assertTrue(alone.get(0).startsWith("one: "), alone::toString);
 

@@ -1,9 +1,7 @@
 package org.uitto.scaladsl;
 
-import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -15,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.uitto.internal.testing.Programs;
 
 /** Runs Java programs in {@code folder}, with class paths that Maven resolves. Skips the test if Maven is not installed. */
 record Jvm(Path folder) {

@@ -1,16 +1,10 @@
 package org.uitto.scaladsl;
 
-import org.uitto.ReplicatedActor;
-import org.uitto.LoopbackCluster;
-import org.uitto.Counter;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.Version;
-import java.util.concurrent.Semaphore;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.Config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -21,13 +15,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
+import org.apache.pekko.Version;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.Counter;
+import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
+import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -97,7 +97,11 @@ class PekkoVersionsTest {
     void aBlockedDefaultDispatcherDoesNotStopWrites(@TempDir Path folder) throws Exception {
         Jvm jvm = new Jvm(folder);
         String classPath = String.join(
-                File.pathSeparator, jvm.withPekko("2.13", OLDEST), testClasses(), locationOf(Counter.class), locationOf(LoopbackCluster.class));
+                File.pathSeparator,
+                jvm.withPekko("2.13", OLDEST),
+                testClasses(),
+                locationOf(Counter.class),
+                locationOf(LoopbackCluster.class));
 
         String output = jvm.java(classPath, BlockedWrite.class.getName(), List.of());
 
@@ -124,7 +128,8 @@ class PekkoVersionsTest {
                 });
                 blocked.acquireUninterruptibly();
                 try {
-                    System.out.println("Counted to " + LoopbackCluster.increment(system, "counter", 1) + " on Pekko " + Version.current());
+                    System.out.println("Counted to " + LoopbackCluster.increment(system, "counter", 1) + " on Pekko "
+                            + Version.current());
                 } finally {
                     done.release();
                 }
@@ -138,8 +143,7 @@ class PekkoVersionsTest {
 
         public static void main(String[] arguments) {
             try {
-                Raft.get(ActorSystem.create(
-                        org.apache.pekko.actor.typed.javadsl.Behaviors.empty(), "old"));
+                Raft.get(ActorSystem.create(org.apache.pekko.actor.typed.javadsl.Behaviors.empty(), "old"));
             } catch (org.apache.pekko.ConfigurationException e) {
                 System.out.println(e.getMessage());
             } catch (Throwable e) {
@@ -151,14 +155,10 @@ class PekkoVersionsTest {
 
     private static String testClasses() throws Exception {
         return locationOf(Start.class);
-}
+    }
 
-private static String locationOf(Class<?> type) throws Exception {
-return Path.of(type
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toURI())
+    private static String locationOf(Class<?> type) throws Exception {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI())
                 .toString();
     }
 

@@ -37,11 +37,11 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.TestKitFailure;
 
@@ -276,22 +276,27 @@ class PortedBehaviorTest {
 
     @Test
     void aRehearsalPreservesStatesAndCapturesAReplyByTell() {
-        Rehearsal<Command, Event, Balance> wallet = Rehearsal.of(new Wallet());
+        ReplicatedBehaviorTestKit<Command, Event, Balance> wallet = ReplicatedBehaviorTestKit.of(new Wallet());
 
-        Balance after = wallet.handle(wallet.emptyState(), new Pay(List.of(3), Rehearsal.asker()))
+        Balance after = wallet.handle(wallet.emptyState(), new Pay(List.of(3), ReplicatedBehaviorTestKit.replyTo()))
                 .state();
 
         assertEquals(0, wallet.emptyState().total);
-        assertEquals(3, wallet.handle(after, new Get(Rehearsal.asker())).reply());
         assertEquals(
-                3, wallet.handle(after, new Wrapped(new Get(Rehearsal.asker()))).reply());
+                3,
+                wallet.handle(after, new Get(ReplicatedBehaviorTestKit.replyTo()))
+                        .reply());
+        assertEquals(
+                3,
+                wallet.handle(after, new Wrapped(new Get(ReplicatedBehaviorTestKit.replyTo())))
+                        .reply());
     }
 
     @Test
     void aReplyByTellShowsTheStateBeforeTheEvents() {
-        Rehearsal<Command, Event, Balance> wallet = Rehearsal.of(new Wallet());
+        ReplicatedBehaviorTestKit<Command, Event, Balance> wallet = ReplicatedBehaviorTestKit.of(new Wallet());
 
-        var outcome = wallet.handle(wallet.emptyState(), new Take(Rehearsal.asker()));
+        var outcome = wallet.handle(wallet.emptyState(), new Take(ReplicatedBehaviorTestKit.replyTo()));
 
         assertEquals(List.of(), outcome.reply());
         assertEquals(1, outcome.state().subscribers.size());

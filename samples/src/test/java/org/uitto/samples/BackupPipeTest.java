@@ -1,6 +1,5 @@
 package org.uitto.samples;
 
-import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.uitto.internal.testing.Programs;
 import org.uitto.tools.terminal.Terminal;
 
 /** Backups to and from pipes, and the exit code that a script sees. */

@@ -1,6 +1,5 @@
 package org.uitto.samples;
 
-import org.uitto.internal.testing.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.uitto.internal.testing.Programs;
 
 /** Runs {@code config/make-certificates} as an operator does. */
 final class Certificates {

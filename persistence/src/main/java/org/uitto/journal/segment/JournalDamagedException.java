@@ -16,6 +16,11 @@ public final class JournalDamagedException extends JournalException implements D
     private final @Nullable String persistenceId;
     private final long sequenceNr;
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public JournalDamagedException(FileLocation location, String what) {
         super(

@@ -38,11 +38,21 @@ public record JournalFinding(Severity severity, String file, long offset, Option
         }
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public static JournalFinding of(Severity severity, String file, long offset, String what) {
         return new JournalFinding(severity, file, offset, Optional.empty(), what);
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public static JournalFinding damage(String file, long offset, @Nullable Range events, String what) {
         return new JournalFinding(Severity.DAMAGE, file, offset, Optional.ofNullable(events), what);

@@ -9,6 +9,11 @@ import org.apache.pekko.annotation.InternalApi;
 public final class JournalFullException extends JournalException {
     private static final long serialVersionUID = 1L;
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public JournalFullException(String message) {
         super(message, null);

@@ -10,6 +10,11 @@ import org.uitto.journal.segment.internal.write.JournalTakenOverException;
 public final class JournalLatchedException extends JournalException {
     private static final long serialVersionUID = 1L;
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public JournalLatchedException(String path, Throwable cause) {
         this(
@@ -27,7 +32,11 @@ public final class JournalLatchedException extends JournalException {
         super(message, cause);
     }
 
-    /** Creates the exception for a disk that failed before anything was written, so that the next write can retry. */
+    /**
+     * Creates the exception for a disk that failed before anything was written, so that the next write can retry.
+     *
+     * @hidden
+     */
     @InternalApi
     public static JournalLatchedException temporary(String path, Throwable cause) {
         return new JournalLatchedException(

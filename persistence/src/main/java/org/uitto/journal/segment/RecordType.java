@@ -33,17 +33,31 @@ public enum RecordType {
         this.minBodyBytes = minBodyBytes;
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public byte code() {
         return code;
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public int minBodyBytes() {
         return minBodyBytes;
     }
 
-    /** Returns the type with {@code code}, or null if there is none. */
+    /**
+     * Returns the type with {@code code}, or null if there is none.
+     *
+     * @hidden
+     */
     @InternalApi
     public static @Nullable RecordType of(byte code) {
         return code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;

@@ -113,7 +113,11 @@ public final class ClusterSharding implements Extension {
         }
     }
 
-    /** Reports each type that was or will be initialized in this system. {@code listener} must not block. Not for users. */
+    /**
+     * Reports each type that was or will be initialized in this system. {@code listener} must not block. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public synchronized void onEntityType(Consumer<EntityTypeInfo> listener) {
         typeListeners.add(listener);
@@ -155,7 +159,11 @@ public final class ClusterSharding implements Extension {
         return groupsOf(typeKey).count(timeout);
     }
 
-    /** Counts the entities of one of the groups of {@code layout}. Not for users. */
+    /**
+     * Counts the entities of one of the groups of {@code layout}. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public CompletionStage<Integer> count(
             EntityTypeKey<?> typeKey, GroupLayout layout, EntityGroup group, Duration timeout) {
@@ -185,7 +193,11 @@ public final class ClusterSharding implements Extension {
         return new ViewQuery<>(ViewReader.of(groupsOf(view.typeKey()), view));
     }
 
-    /** Like {@link #query(View)}, for the latest version of a view, in a process without the application's classes. Not for users. */
+    /**
+     * Like {@link #query(View)}, for the latest version of a view, in a process without the application's classes. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public CompletionStage<ViewQuery<StoredValue>> query(EntityTypeKey<?> typeKey, String viewName, Duration timeout) {
         return ViewReader.named(groupsOf(typeKey), typeKey, viewName, timeout).thenApply(ViewQuery::new);

@@ -9,7 +9,11 @@ import org.uitto.kryo.KryoSerializable;
 public class Entities implements KryoSerializable {
     private final int count;
 
-    /** Not for users. */
+    /**
+     * Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     protected Entities(int count) {
         this.count = count;

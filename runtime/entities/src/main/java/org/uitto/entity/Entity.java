@@ -236,7 +236,13 @@ public final class Entity<Command, E> {
         return (ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities>) host;
     }
 
-    /** The former name of {@link #hostBehavior}. */
+    /**
+     * Returns one behavior that hosts all entities of this type.
+     *
+     * @deprecated use {@link #hostBehavior}
+     */
+    @Deprecated(since = "0.6.0")
+    @SuppressWarnings("InlineMeSuggester")
     public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> together(ActorSystem<?> system) {
         return hostBehavior(system);
     }

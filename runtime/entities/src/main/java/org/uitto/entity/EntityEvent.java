@@ -55,7 +55,11 @@ public sealed interface EntityEvent extends KryoSerializable {
             return new Happened(entityId, event instanceof NumberedEvent numbered ? numbered.withEvent(other) : other);
         }
 
-        /** Returns the event with its metadata. Not for users. */
+        /**
+         * Returns the event with its metadata. Not for users.
+         *
+         * @hidden
+         */
         @InternalApi
         public NumberedEvent numbered() {
             return event instanceof NumberedEvent numbered ? numbered : NumberedEvent.of(0, event);

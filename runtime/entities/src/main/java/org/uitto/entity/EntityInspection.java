@@ -31,7 +31,11 @@ public final class EntityInspection {
                 new RebuildClient(ClusterSharding.get(system).groupsOf(typeKey), typeKey));
     }
 
-    /** Returns the scans of all entities of a type. Not for users. */
+    /**
+     * Returns the scans of all entities of a type. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public static EntityExport exportOf(ActorSystem<?> system, EntityTypeKey<?> typeKey) {
         return new EntityExport(ClusterSharding.get(system).groupsOf(typeKey), typeKey);

@@ -144,14 +144,22 @@ public final class EntityRef<Command>
                         host(), replyTo -> new EntityCommand.Delete<>(entityId, replyTo), timeout, system.scheduler()));
     }
 
-    /** Returns the provider of the references for asks. Not for users. */
+    /**
+     * Returns the provider of the references for asks. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     @Override
     public ActorRefProvider provider() {
         return ((ExtendedActorSystem) system.classicSystem()).provider();
     }
 
-    /** Returns false, because an entity never terminates. Not for users. */
+    /**
+     * Returns false, because an entity never terminates. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     @Override
     @Transient
@@ -159,7 +167,11 @@ public final class EntityRef<Command>
         return false;
     }
 
-    /** Returns the prefix of the names of the references for asks. Not for users. */
+    /**
+     * Returns the prefix of the names of the references for asks. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     @Override
     public String refPrefix() {

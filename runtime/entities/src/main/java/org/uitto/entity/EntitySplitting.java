@@ -76,19 +76,31 @@ public final class EntitySplitting {
         return (found.get().minSlice() + found.get().maxSlice() + 1) / 2;
     }
 
-    /** Returns the layout of a type as this system knows it, without a request if it has used the type. Not for users. */
+    /**
+     * Returns the layout of a type as this system knows it, without a request if it has used the type. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public CompletionStage<GroupLayout> knownLayout(EntityTypeKey<?> typeKey, Duration timeout) {
         return sharding.groupsOf(typeKey).ask(timeout, (known, remaining) -> CompletableFuture.completedFuture(known));
     }
 
-    /** Returns the layout of a type as the leader of its first group confirms it. Not for users. */
+    /**
+     * Returns the layout of a type as the leader of its first group confirms it. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public CompletionStage<GroupLayout> confirmedLayout(EntityTypeKey<?> typeKey, Duration timeout) {
         return sharding.groupsOf(typeKey).confirm(timeout);
     }
 
-    /** Returns the layout of a type as the nearest replica knows it or, if none replies, as this system does. Not for users. */
+    /**
+     * Returns the layout of a type as the nearest replica knows it or, if none replies, as this system does. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public CompletionStage<GroupLayout> layout(EntityTypeKey<?> typeKey, Duration timeout) {
         EntityTypeRouter router = sharding.groupsOf(typeKey);

@@ -16,7 +16,12 @@ public record EntityTypeKey<Command>(String name) implements EntityType<Command>
     /** The number of slices of an entity type, the same as in Pekko Persistence. */
     public static final int SLICES = 1024;
 
-    /** The former name of {@link #SLICES}. */
+    /**
+     * The number of slices.
+     *
+     * @deprecated use {@link #SLICES}
+     */
+    @Deprecated(since = "0.6.0")
     public static final int SLOTS = SLICES;
 
     private static final Pattern VALID_NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
@@ -66,7 +71,13 @@ public record EntityTypeKey<Command>(String name) implements EntityType<Command>
         return name + '|' + entityId;
     }
 
-    /** The former name of {@link #sliceOf}. */
+    /**
+     * Returns the slice of an entity id.
+     *
+     * @deprecated use {@link #sliceOf}
+     */
+    @Deprecated(since = "0.6.0")
+    @SuppressWarnings("InlineMeSuggester")
     public int slotOf(String entityId) {
         return sliceOf(entityId);
     }

@@ -54,13 +54,21 @@ public final class Key implements Comparable<Key> {
         return Collections.unmodifiableList(KeyCodec.decode(bytes));
     }
 
-    /** Returns the key with the result of {@link #toBytes}. Not for users. */
+    /**
+     * Returns the key with the result of {@link #toBytes}. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public static Key ofBytes(byte[] bytes) {
         return new Key(bytes);
     }
 
-    /** Returns the encoding. Not for users. */
+    /**
+     * Returns the encoding. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public byte[] toBytes() {
         return bytes.clone();

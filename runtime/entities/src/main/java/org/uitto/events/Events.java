@@ -27,7 +27,11 @@ public final class Events {
     private final ActorSystem<?> system;
     private final Function<String, EventPageSource> groups;
 
-    /** Reads the events of each group from the pages that {@code groups} returns for its name. For the simulation only. */
+    /**
+     * Reads the events of each group from the pages that {@code groups} returns for its name. For the simulation only.
+     *
+     * @hidden
+     */
     @InternalApi
     public Events(ActorSystem<?> system, Function<String, EventPageSource> groups) {
         this.groups = groups;
@@ -102,7 +106,11 @@ public final class Events {
         return new EntityEventStream(new EntityGroupSources(system, typeKey, groups), typeKey, minSlice, maxSlice);
     }
 
-    /** Emits the offset, for all slices, that follows the events that are committed now. */
+    /**
+     * Emits the offset, for all slices, that follows the events that are committed now.
+     *
+     * @hidden
+     */
     @InternalApi
     public Source<EventOffset, NotUsed> endOffset(EntityTypeKey<?> typeKey) {
         return slices(typeKey, 0, EntityTypeKey.SLICES - 1).endOffset();

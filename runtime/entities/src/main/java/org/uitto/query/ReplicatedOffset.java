@@ -46,7 +46,11 @@ public final class ReplicatedOffset extends Offset {
         return setterOf(source).apply(this, offset);
     }
 
-    /** Returns {@link #with} for one source, whose key it computes only once. */
+    /**
+     * Returns {@link #with} for one source, whose key it computes only once.
+     *
+     * @hidden
+     */
     @InternalApi
     public static BiFunction<ReplicatedOffset, EventOffset, ReplicatedOffset> setterOf(String source) {
         Integer key = keyOf(source);

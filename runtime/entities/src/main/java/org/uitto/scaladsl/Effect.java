@@ -24,7 +24,11 @@ public class Effect<Event, State> {
         this.delegate = delegate;
     }
 
-    /** Wraps an effect of the Java API, whose event type the caller has checked. Not for users. */
+    /**
+     * Wraps an effect of the Java API, whose event type the caller has checked. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     public static <Event, State> Effect<Event, State> fromJava(org.uitto.replicated.Effect<?, State> effect) {
         return new Effect<>(effect);

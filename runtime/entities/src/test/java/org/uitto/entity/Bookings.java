@@ -18,6 +18,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 
 /** An entity with seat reservations, each of which expires by its own timer. */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event, Bookings.Held> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Bookings");
 

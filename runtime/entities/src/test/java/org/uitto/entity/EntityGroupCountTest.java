@@ -20,6 +20,7 @@ import org.uitto.replicated.Rehearsal;
  * Tests how the group count of an entity type is decided, and which entities each group holds. Runs the handlers
  * directly, without Raft.
  */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class EntityGroupCountTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
 

@@ -29,6 +29,7 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
 /** Tests the entity host command by command, without Raft. */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class EntityHostTest {
     private static final ActorTestKit SMALL_CACHE = kit(1);
     private static final ActorTestKit LARGE_CACHE = kit(1_000);

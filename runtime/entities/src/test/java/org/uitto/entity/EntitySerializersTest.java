@@ -45,6 +45,7 @@ import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.StateMachine;
 
 /** Entities with serializers other than Kryo, in a host without Raft. */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class EntitySerializersTest {
     private static final List<ActorTestKit> KITS = new ArrayList<>();
 

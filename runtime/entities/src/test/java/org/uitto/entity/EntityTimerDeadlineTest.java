@@ -21,6 +21,7 @@ import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 
 /** Tests when the timers of one entity fire, without Raft, when the next leader may run another version of the code. */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class EntityTimerDeadlineTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create(Bookings.REGISTRATIONS.withFallback(ConfigFactory.load()));

@@ -158,7 +158,7 @@ class FailedEntityClusterTest {
         assertRejectedByName(() -> read("a"));
         assertEquals(SnapshotOutcome.Result.FAILED, snapshot("a"));
         assertEquals(Optional.empty(), status("a").group().log().snapshot());
-        assertEquals(List.of(), joined(operations().readiness(PATIENCE)).obstacles());
+        assertEquals(List.of(), joined(operations().readiness(PATIENCE)).reasons());
         await().until(() -> meters.find("uitto.entity.failed")
                         .tags("group", GROUP, "entity", VICTIM, "event", Notebook.Written.class.getName())
                         .gauge()

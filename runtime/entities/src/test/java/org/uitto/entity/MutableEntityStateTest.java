@@ -16,6 +16,7 @@ import org.uitto.replicated.ReplicatedBehavior;
  * Tests an entity whose handlers mutate their state, as many Pekko behaviors do. Each deposit must still count only
  * once.
  */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class MutableEntityStateTest {
     record Deposit(long amount, ActorRef<Long> replyTo) implements KryoSerializable {}
 

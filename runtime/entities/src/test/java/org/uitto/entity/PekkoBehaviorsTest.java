@@ -56,6 +56,7 @@ import org.uitto.replicated.state.DurableStateBehaviorWithEnforcedReplies;
 import org.uitto.replicated.state.Effect;
 
 /** Tests entities that are written with the classes of Pekko's persistence API. */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class PekkoBehaviorsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Dial> DIALS = EntityTypeKey.create(Dial.class, "Dial");

@@ -86,7 +86,7 @@ class SplitOperationTest {
                     .alias("the new replica")
                     .until(() -> node.groups().size() == 2);
 
-            assertEquals(List.of(), joined(node.operations().readiness(TIMEOUT)).obstacles());
+            assertEquals(List.of(), joined(node.operations().readiness(TIMEOUT)).reasons());
             assertEquals(1, joined(node.operations().statuses(TIMEOUT)).groups().size());
             assertEquals(List.of(new GroupId(FIRST)), listedGroups(cluster));
 

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /** Tests common styles of {@code EventSourcedBehavior}, with only the imports and the superclass changed. */
-@SuppressWarnings("SameNameButDifferent") // Each behavior would normally be in its own file.
+// Each behavior would normally be in its own file. The replacement of Rehearsal is in a module above this one.
+@SuppressWarnings({"SameNameButDifferent", "deprecation"})
 class FromEventSourcedTest {
     /** Has a null empty state, one state class per lifecycle phase, and handlers with varying parameter lists. */
     private static final class Account extends ReplicatedBehavior<Account.Command, Account.Event, Account.State> {

@@ -64,7 +64,8 @@ import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** A node gives the same answers as one object that is changed in place, whatever mutable values the state holds. */
-@SuppressWarnings({"JavaUtilDate", "JdkObsolete"}) // Applications have such fields.
+// Applications have such fields. The replacement of Rehearsal is in a module above this one.
+@SuppressWarnings({"JavaUtilDate", "JdkObsolete", "deprecation"})
 class MutableValuesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Holder");

@@ -37,6 +37,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 
 /** Checksums of values whose serializers have no canonical form, including Protobuf messages. */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class StructuralChecksumTest {
     record Bag(Collection<String> any) {}
 

@@ -24,7 +24,11 @@ public final class Backups {
     private final ActorSystem<?> system;
     private final Executor executor;
 
-    /** Internal API: use {@link org.uitto.Operations#backups()}. */
+    /**
+     * Internal API: use {@link org.uitto.Operations#backups()}.
+     *
+     * @hidden
+     */
     @InternalApi
     public Backups(ActorSystem<?> system, BackupCluster cluster) {
         this.cluster = cluster;
@@ -32,7 +36,11 @@ public final class Backups {
         this.executor = system.dispatchers().lookup(DispatcherSelector.blocking());
     }
 
-    /** Starts this node's part in continuous backups, if they are configured. Called once, by the node. */
+    /**
+     * Starts this node's part in continuous backups, if they are configured. Called once, by the node.
+     *
+     * @hidden
+     */
     @InternalApi
     public void startContinuous(BackupHost host) {
         BackupSettings.of(system.settings().config())

@@ -105,13 +105,21 @@ public final class Restore {
         return new Restore(NodeConfig.complete(node), backup, choice).run();
     }
 
-    /** Writes the data through the journal and the snapshot store of {@code system}. For the simulation only. */
+    /**
+     * Writes the data through the journal and the snapshot store of {@code system}. For the simulation only.
+     *
+     * @hidden
+     */
     @InternalApi
     public static void through(ActorSystem<?> system, Config node, BackupChain backup) throws IOException {
         through(system, node, backup, SnapshotDisk.none().files());
     }
 
-    /** Also writes the files of snapshots, to {@code files}. For the simulation only. */
+    /**
+     * Also writes the files of snapshots, to {@code files}. For the simulation only.
+     *
+     * @hidden
+     */
     @InternalApi
     public static void through(ActorSystem<?> system, Config node, BackupChain backup, Supplier<StoreFiles> files)
             throws IOException {

@@ -64,7 +64,11 @@ public final class Balancing {
         CompletionStage<TransferOutcome> transferLeadership(String group, Optional<NodeId> target, Duration timeout);
     }
 
-    /** Internal API: use {@link org.uitto.Operations#balancing()}. */
+    /**
+     * Internal API: use {@link org.uitto.Operations#balancing()}.
+     *
+     * @hidden
+     */
     @InternalApi
     public Balancing(ActorSystem<?> system, Access access) {
         this.system = system;
@@ -81,7 +85,11 @@ public final class Balancing {
         return CompletableFuture.supplyAsync(() -> computePlan(goal, Set.of(), timeout), executor);
     }
 
-    /** Internal API: like {@link #plan}, for a goal that was valid before. A lost node that has been drained since is no obstacle. */
+    /**
+     * Internal API: like {@link #plan}, for a goal that was valid before. A lost node that has been drained since is no obstacle.
+     *
+     * @hidden
+     */
     @InternalApi
     public CompletionStage<BalancePlan> planAgain(BalanceGoal goal, Duration timeout) {
         return CompletableFuture.supplyAsync(() -> computePlan(goal, goal.leaving(), timeout), executor);

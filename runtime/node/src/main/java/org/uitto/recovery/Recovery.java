@@ -57,13 +57,21 @@ public final class Recovery {
         /** Returns the {@link RecoveryAgent} of the node at {@code contact}. */
         ActorSelection newBeginnings(String contact);
 
-        /** Returns the owners of an entity type's slices among the nodes at {@code contacts}. Blocks. */
+        /**
+         * Returns the owners of an entity type's slices among the nodes at {@code contacts}. Blocks.
+         *
+         * @hidden
+         */
         @InternalApi
         default Optional<SliceOwners> ownersOf(String entityType, List<String> contacts) {
             return Optional.empty();
         }
 
-        /** Sends an order to the node at {@code contact}, and returns its reply. */
+        /**
+         * Sends an order to the node at {@code contact}, and returns its reply.
+         *
+         * @hidden
+         */
         @InternalApi
         default CompletionStage<Outcome> order(
                 String contact, Function<ActorRef<Outcome>, Order> order, Duration timeout) {
@@ -73,7 +81,11 @@ public final class Recovery {
         }
     }
 
-    /** Internal API: use {@link org.uitto.Operations#recovery()}. */
+    /**
+     * Internal API: use {@link org.uitto.Operations#recovery()}.
+     *
+     * @hidden
+     */
     @InternalApi
     public Recovery(ActorSystem<?> system, Access access) {
         this.access = access;

@@ -12,12 +12,20 @@ import org.apache.pekko.annotation.InternalApi;
  * @param text a human-readable description
  */
 public record Connections(boolean encrypted, boolean authenticated, String text) {
-    /** The setting that requires peers to present a certificate. */
+    /**
+     * The setting that requires peers to present a certificate.
+     *
+     * @hidden
+     */
     @InternalApi
     public static final String MUTUAL_AUTHENTICATION =
             "pekko.remote.artery.ssl.config-ssl-engine.require-mutual-authentication";
 
-    /** The setting that selects the remoting transport. */
+    /**
+     * The setting that selects the remoting transport.
+     *
+     * @hidden
+     */
     @InternalApi
     public static final String TRANSPORT = "pekko.remote.artery.transport";
 

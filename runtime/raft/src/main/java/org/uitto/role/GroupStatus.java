@@ -61,7 +61,11 @@ public record GroupStatus(
         LEADER,
         HALTED;
 
-        /** Returns the role that the status reports for {@code state}. */
+        /**
+         * Returns the role that the status reports for {@code state}.
+         *
+         * @hidden
+         */
         @InternalApi
         public static Role of(RoleState state) {
             if (state instanceof RoleState.Follower) {

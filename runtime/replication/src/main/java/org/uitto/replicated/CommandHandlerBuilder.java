@@ -21,7 +21,11 @@ public class CommandHandlerBuilder<Command, Event, State> implements CommandHand
         this(false);
     }
 
-    /** Creates a builder that matches cases either as described here or {@linkplain #builder() as Pekko does}. Not for users. */
+    /**
+     * Creates a builder that matches cases either as described here or {@linkplain #builder() as Pekko does}. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     protected CommandHandlerBuilder(boolean matchesAsPekko) {
         this.cases = new HandlerMatchCases<>("command", matchesAsPekko);
@@ -90,7 +94,11 @@ public class CommandHandlerBuilder<Command, Event, State> implements CommandHand
         private final Predicate<? super State> state;
         private final List<Case<State, Command, Effect<Event, State>>> own = new ArrayList<>();
 
-        /** Creates a builder that continues {@code other}. Not for users. */
+        /**
+         * Creates a builder that continues {@code other}. Not for users.
+         *
+         * @hidden
+         */
         @InternalApi
         protected ForState(ForState<Command, Event, S, State> other) {
             this.builder = other.builder;

@@ -33,7 +33,11 @@ public class Effect<Event, State> {
         this.steps = steps;
     }
 
-    /** Creates a copy of {@code effect}, for the subclasses that restrict the next calls. Not for users. */
+    /**
+     * Creates a copy of {@code effect}, for the subclasses that restrict the next calls. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     protected Effect(Effect<Event, State> effect) {
         this(effect.events, effect.steps);

@@ -10,7 +10,11 @@ import org.uitto.replicated.internal.effect.Step;
 public class EffectFactory<Event, State> {
     private final Effect<Event, State> none = new Effect<>(List.of(), List.of());
 
-    /** Creates a factory. Not for users. */
+    /**
+     * Creates a factory. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     protected EffectFactory() {}
 

@@ -33,7 +33,11 @@ public final class IdempotentRef<Command> implements AskableRef<Command>, Intern
     private final String key;
     private final OptionalLong fingerprint;
 
-    /** Creates a reference to an entity or a proxy. Not for users. */
+    /**
+     * Creates a reference to an entity or a proxy. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     @SuppressWarnings("unchecked") // Both accept commands with keys.
     public IdempotentRef(ActorSystem<?> system, RecipientRef<Command> target, String key) {
@@ -89,21 +93,33 @@ public final class IdempotentRef<Command> implements AskableRef<Command>, Intern
                 system, AskPattern.askWithStatus(this, command::apply, timeout, system.scheduler()));
     }
 
-    /** Returns the provider of the references for asks. Not for users. */
+    /**
+     * Returns the provider of the references for asks. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     @Override
     public ActorRefProvider provider() {
         return ((ExtendedActorSystem) system.classicSystem()).provider();
     }
 
-    /** Returns false. Not for users. */
+    /**
+     * Returns false. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     @Override
     public boolean isTerminated() {
         return false;
     }
 
-    /** Returns the prefix of the names of the references for asks. Not for users. */
+    /**
+     * Returns the prefix of the names of the references for asks. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     @Override
     public String refPrefix() {

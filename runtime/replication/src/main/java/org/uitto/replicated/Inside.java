@@ -16,7 +16,6 @@ import org.uitto.replicated.internal.effect.Timer;
  *
  * @hidden
  */
-@SuppressWarnings("InvalidBlockTag") // The javadoc tool supports this tag.
 @InternalApi
 public final class Inside {
     private Inside() {}

@@ -22,13 +22,21 @@ public abstract class PersistentBehavior<Command, Event, State> extends Replicat
     /** Set by the host before each call of a handler; negative if there are no sequence numbers. */
     long sequenceNr = -1;
 
-    /** Creates the behavior. Not for users. */
+    /**
+     * Creates the behavior. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     protected PersistentBehavior(PersistenceId persistenceId) {
         this.persistenceId = Objects.requireNonNull(persistenceId, "persistenceId");
     }
 
-    /** Creates a behavior that was given features without an effect. Not for users. */
+    /**
+     * Creates a behavior that was given features without an effect. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     protected PersistentBehavior(PersistenceId persistenceId, List<String> ignored) {
         this(persistenceId);

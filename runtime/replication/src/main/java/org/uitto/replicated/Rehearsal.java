@@ -20,8 +20,9 @@ import org.uitto.replicated.internal.effect.Step;
  * <p>As for an entity, a command or an event after a deleted state finds the empty state. A state carries no sequence number, so
  * each call numbers its events from 1.
  *
- * <p>New tests should use {@code ReplicatedBehaviorTestKit}, which has the same methods.
+ * @deprecated use {@code org.uitto.testkit.ReplicatedBehaviorTestKit}. It has the same methods, with {@code replyTo()} for {@link #asker}
  */
+@Deprecated(since = "0.6.0")
 public final class Rehearsal<Command, Event, State> {
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final State emptyState;

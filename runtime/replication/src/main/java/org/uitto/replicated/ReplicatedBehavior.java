@@ -80,7 +80,11 @@ public abstract class ReplicatedBehavior<Command, Event, State> extends Behavior
         return new SignalHandler.Builder<>();
     }
 
-    /** Called by Pekko when this behavior is started in an actor context. Not for users. */
+    /**
+     * Called by Pekko when this behavior is started in an actor context. Not for users.
+     *
+     * @hidden
+     */
     @InternalApi
     @Override
     public final Behavior<Command> apply(TypedActorContext<Command> context) {

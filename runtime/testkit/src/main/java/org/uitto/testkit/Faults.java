@@ -77,18 +77,31 @@ public final class Faults {
         return new Faults(all);
     }
 
-    /** Returns the number of spare nodes. */
+    /**
+     * Returns the number of spare nodes.
+     *
+     * @hidden
+     */
     @InternalApi
     public int spareNodes() {
         return kinds.contains(Kind.MOVE) ? SPARE_NODES : 0;
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public boolean isNone() {
         return kinds.isEmpty();
     }
 
-    /** Returns the kinds, in their declared order. */
+    /**
+     * Returns the kinds, in their declared order.
+     *
+     * @hidden
+     */
     @InternalApi
     public Set<Kind> kinds() {
         return kinds;

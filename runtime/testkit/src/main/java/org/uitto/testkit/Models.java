@@ -2,7 +2,6 @@ package org.uitto.testkit;
 
 import java.util.List;
 import java.util.function.Function;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.RehearsedBehavior;
 import org.uitto.testkit.internal.support.SentCommand;
@@ -36,7 +35,10 @@ public final class Models {
                     List<Operation<SentCommand<Command>, Reply>> history,
                     long stepLimit) {
                 return new LinearizabilityChecker<>(
-                                new HandlerModel<>(Rehearsal.of(RehearsedBehavior.ofActor(behavior)), values, part),
+                                new HandlerModel<>(
+                                        ReplicatedBehaviorTestKit.of(RehearsedBehavior.ofActor(behavior)),
+                                        values,
+                                        part),
                                 stepLimit)
                         .checkInClientOrder(history);
             }
@@ -94,7 +96,7 @@ public final class Models {
 
     /** A model made of a behavior's own handlers. */
     private record HandlerModel<Command, Event, State>(
-            Rehearsal<? super Command, Event, State> rehearsal,
+            ReplicatedBehaviorTestKit<? super Command, Event, State> rehearsal,
             ValueComparator values,
             Function<? super Command, ?> part)
             implements SequentialModel<State, SentCommand<Command>, SequentialSemantics.Reply> {
@@ -105,7 +107,7 @@ public final class Models {
 
         @Override
         public Step<State, SequentialSemantics.Reply> apply(State state, SentCommand<Command> sent) {
-            Rehearsal.Outcome<Event, State> outcome;
+            ReplicatedBehaviorTestKit.Outcome<Event, State> outcome;
             try {
                 outcome = rehearsal.handle(state, sent.command());
             } catch (RuntimeException e) {

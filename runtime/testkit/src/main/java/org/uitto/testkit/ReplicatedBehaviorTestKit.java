@@ -15,6 +15,7 @@ import org.uitto.replicated.Timers;
  * <p>As for an entity, a command or an event after a deleted state finds the empty state. A state carries no sequence number, so
  * each call numbers its events from 1.
  */
+@SuppressWarnings("deprecation") // The former test kit stays supported, and does the work.
 public final class ReplicatedBehaviorTestKit<Command, Event, State> {
     private final Rehearsal<Command, Event, State> handlers;
 

@@ -96,7 +96,11 @@ public final class ReplicatedTestKit<Command, Event, State> {
         return new ReplicatedTestKit<>(settings, 1, 100, null);
     }
 
-    /** Returns the serialization settings of {@code application.conf} on the class path. */
+    /**
+     * Returns the serialization settings of {@code application.conf} on the class path.
+     *
+     * @hidden
+     */
     @InternalApi
     public static Config serialization() {
         Config application = ConfigFactory.parseResources(ReplicatedTestKit.class.getClassLoader(), "application.conf")

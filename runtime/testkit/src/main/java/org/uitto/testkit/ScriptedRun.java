@@ -19,6 +19,11 @@ import org.uitto.replicated.ReplicationException;
  * @param <Command> the actor's command type
  */
 public abstract class ScriptedRun<Command> {
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     protected static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -27,14 +32,22 @@ public abstract class ScriptedRun<Command> {
     private final World world;
     private final List<NodeId> nodes;
 
-    /** Called by the test kit. */
+    /**
+     * Called by the test kit.
+     *
+     * @hidden
+     */
     @InternalApi
     protected ScriptedRun(World world, List<NodeId> nodes) {
         this.world = world;
         this.nodes = nodes;
     }
 
-    /** Wraps the result of a command. */
+    /**
+     * Wraps the result of a command.
+     *
+     * @hidden
+     */
     @InternalApi
     protected final <R> Asked<R> asked(CompletableFuture<Object> result) {
         return new Asked<>(world, result);

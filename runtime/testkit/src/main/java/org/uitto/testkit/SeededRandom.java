@@ -16,7 +16,11 @@ public final class SeededRandom implements RandomGenerator {
         this.state = seed;
     }
 
-    /** Returns the stream {@code name} of {@code seed}. */
+    /**
+     * Returns the stream {@code name} of {@code seed}.
+     *
+     * @hidden
+     */
     @InternalApi
     public static SeededRandom named(long seed, String name) {
         long hash = mix(seed + GOLDEN_GAMMA);
@@ -26,7 +30,11 @@ public final class SeededRandom implements RandomGenerator {
         return new SeededRandom(hash);
     }
 
-    /** Mixes the bits of {@code value}: the finalizer of SplitMix64 (Stafford's variant 13). */
+    /**
+     * Mixes the bits of {@code value}: the finalizer of SplitMix64 (Stafford's variant 13).
+     *
+     * @hidden
+     */
     @InternalApi
     public static long mix(long value) {
         long z = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;

@@ -16,7 +16,11 @@ import org.uitto.testkit.internal.support.ValueFormatter;
 public abstract class SequentialSemantics<Command> {
     SequentialSemantics() {}
 
-    /** Checks a history of commands to a group of {@code behavior}, comparing replies with {@code values}. */
+    /**
+     * Checks a history of commands to a group of {@code behavior}, comparing replies with {@code values}.
+     *
+     * @hidden
+     */
     @InternalApi
     public abstract LinearizabilityVerdict check(
             ReplicatedBehavior<? super Command, ?, ?> behavior,
@@ -24,7 +28,11 @@ public abstract class SequentialSemantics<Command> {
             List<Operation<SentCommand<Command>, Reply>> history,
             long stepLimit);
 
-    /** A reply, with equality defined by {@link ValueComparator}. */
+    /**
+     * A reply, with equality defined by {@link ValueComparator}.
+     *
+     * @hidden
+     */
     @InternalApi
     public static final class Reply {
         /** The placeholder for a command that gets no reply. */

@@ -38,11 +38,21 @@ public final class Story {
      */
     public record Step(long nanos, Kind kind, Optional<String> lane, Optional<String> to, String text) {}
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public Story(List<String> nodes) {
         lanes.addAll(nodes);
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public void addClient(String name) {
         lanes.add(clientCount++, name);
@@ -63,16 +73,31 @@ public final class Story {
         return leftOut;
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public void message(long nanos, String from, String to, String text) {
         add(new Step(nanos, Kind.MESSAGE, Optional.of(from), Optional.of(to), text));
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public void note(long nanos, Kind kind, String lane, String text) {
         add(new Step(nanos, kind, Optional.of(lane), Optional.empty(), text));
     }
 
+    /**
+     * Internal API.
+     *
+     * @hidden
+     */
     @InternalApi
     public void noteForAll(long nanos, String text) {
         add(new Step(nanos, Kind.FAULT, Optional.empty(), Optional.empty(), text));

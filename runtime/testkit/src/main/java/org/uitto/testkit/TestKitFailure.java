@@ -13,7 +13,11 @@ public final class TestKitFailure extends AssertionError {
     private final String token;
     private final transient Story story;
 
-    /** Creates the failure from the finding that caused it. */
+    /**
+     * Creates the failure from the finding that caused it.
+     *
+     * @hidden
+     */
     @InternalApi
     public TestKitFailure(String message, Throwable finding, String token, Story story) {
         super(message, finding);

@@ -34,9 +34,9 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.LargeObjects;
 import org.uitto.replicated.FailedEntities;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.testkit.Models;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 
 /** Tests failed entities in a host without Raft: which events are retained, and how they are applied later. */
@@ -47,7 +47,7 @@ class EntityFailuresTest {
 
     /** The host of one replica, with its state. */
     private static final class Host {
-        final Rehearsal<EntityCommand<Notebook.Command>, EntityEvent, EntityTable> handlers;
+        final ReplicatedBehaviorTestKit<EntityCommand<Notebook.Command>, EntityEvent, EntityTable> handlers;
         final StateMachine<?, EntityEvent, EntityTable> machine;
         EntityTable state;
 
@@ -61,7 +61,7 @@ class EntityFailuresTest {
                                     KIT.system().ignoreRef())),
                     KIT.system(),
                     () -> 0);
-            handlers = Rehearsal.of(host);
+            handlers = ReplicatedBehaviorTestKit.of(host);
             machine = host.machine;
             state = handlers.emptyState();
         }
@@ -71,14 +71,15 @@ class EntityFailuresTest {
         }
 
         List<EntityEvent> write(String id, String line) {
-            var handled =
-                    handlers.handle(state, new ShardingEnvelope<>(id, new Notebook.Write(line, Rehearsal.asker())));
+            var handled = handlers.handle(
+                    state, new ShardingEnvelope<>(id, new Notebook.Write(line, ReplicatedBehaviorTestKit.replyTo())));
             state = handled.state();
             return handled.events();
         }
 
         Object show(String id) {
-            return handlers.handle(state, new ShardingEnvelope<>(id, new Notebook.Show(Rehearsal.asker())))
+            return handlers.handle(
+                            state, new ShardingEnvelope<>(id, new Notebook.Show(ReplicatedBehaviorTestKit.replyTo())))
                     .reply();
         }
 

@@ -23,9 +23,9 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.EventSourcedBehavior;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.Timers;
 import org.uitto.testkit.Models;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 import org.uitto.testkit.ScriptedRun.Asked;
@@ -71,11 +71,11 @@ class MailboxTest {
             Timers<Submit> none = Timers.none();
             if (persistenceId().id().endsWith("once")) {
                 return state > 0 && state < 31
-                        ? none.at("once", Instant.EPOCH, new Submit(true, Rehearsal.asker()))
+                        ? none.at("once", Instant.EPOCH, new Submit(true, ReplicatedBehaviorTestKit.replyTo()))
                         : none;
             }
             return persistenceId().entityId().equals("timed") && state < 4
-                    ? none.every("tick", Duration.ofSeconds(1), new Submit(true, Rehearsal.asker()))
+                    ? none.every("tick", Duration.ofSeconds(1), new Submit(true, ReplicatedBehaviorTestKit.replyTo()))
                     : none;
         }
     }

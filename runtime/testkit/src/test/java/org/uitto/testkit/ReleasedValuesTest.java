@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Removed;
-import org.uitto.replicated.Rehearsal;
 
 /** A class is identified by its id, so another class under the same id acts as its later version. */
 class ReleasedValuesTest {
@@ -66,8 +65,9 @@ class ReleasedValuesTest {
 
     @Test
     void addsNewValuesAndFailsOnce() throws IOException {
-        ReleasedValues values =
-                values(Paid.class).value(NAME, new Paid(100, 3)).value("pay, 1.0", new Pay(100, Rehearsal.asker()));
+        ReleasedValues values = values(Paid.class)
+                .value(NAME, new Paid(100, 3))
+                .value("pay, 1.0", new Pay(100, ReplicatedBehaviorTestKit.replyTo()));
         List<String> before = Files.readAllLines(file);
 
         assertFailsWith(values, "had no bytes of \"pay, 1.0\"", "Commit the file");

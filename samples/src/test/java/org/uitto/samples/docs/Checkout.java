@@ -178,7 +178,8 @@ final class Checkout implements AutoCloseable {
         Map<String, String> environment = builder.environment();
         environment.put("JAVA_HOME", java.toString());
         environment.put("PATH", java.resolve("bin") + File.pathSeparator + environment.getOrDefault("PATH", ""));
-        String archive = command.contains("java -jar ") ? " -Xlog:disable -XX:SharedArchiveFile=\"" + file(ARCHIVE) + "\"" : "";
+        String archive =
+                command.contains("java -jar ") ? " -Xlog:disable -XX:SharedArchiveFile=\"" + file(ARCHIVE) + "\"" : "";
         environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC" + archive);
         environment.put("XDG_CACHE_HOME", folder.resolve("cache").toString());
         environment.put("UITTO_TLS_PASSWORD", "of-this-test");

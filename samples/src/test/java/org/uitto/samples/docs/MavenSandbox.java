@@ -1,17 +1,15 @@
 package org.uitto.samples.docs;
 
-import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.uitto.internal.testing.Programs;
 
 /** Runs Maven outside the checkout, with a local repository of its own. Skips the test if Maven is not installed. */
 final class MavenSandbox {

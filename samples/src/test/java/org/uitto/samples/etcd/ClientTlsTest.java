@@ -68,7 +68,9 @@ class ClientTlsTest {
 
     @AfterAll
     void stop() {
-        etcd.close();
+        if (etcd != null) { // Null if the tests are skipped.
+            etcd.close();
+        }
     }
 
     private ClientBuilder client() {

@@ -128,7 +128,7 @@ class MovedAccountsTest {
                 get(EntityImport.of(node, Account.KEY, "jdbc-read-journal").finish());
 
         assertEquals(MANY, rest.entities());
-        assertEquals(0, rest.leftOut());
+        assertEquals(0, rest.skipped());
         for (int i = 0; i < MANY; i++) {
             assertEquals(-payments.size(), balanceOf("account-" + i));
         }

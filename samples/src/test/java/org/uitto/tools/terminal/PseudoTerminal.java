@@ -1,13 +1,11 @@
 package org.uitto.tools.terminal;
 
-import org.uitto.internal.testing.Programs;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Assumptions;
+import org.uitto.internal.testing.Programs;
 
 /** A pseudo-terminal, provided by the {@code script} program. */
 public final class PseudoTerminal {

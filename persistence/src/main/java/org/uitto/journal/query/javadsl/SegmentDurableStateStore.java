@@ -38,7 +38,11 @@ public final class SegmentDurableStateStore<A>
 
     private final DurableStates<A> states;
 
-    /** Creates the API; called by the plugin's provider. */
+    /**
+     * Creates the API; called by the plugin's provider.
+     *
+     * @hidden
+     */
     @InternalApi
     public SegmentDurableStateStore(DurableStates<A> states) {
         this.states = states;

@@ -48,7 +48,11 @@ public final class SegmentReadJournal
 
     private final EventQueries queries;
 
-    /** Creates the API; called by the plugin's provider. */
+    /**
+     * Creates the API; called by the plugin's provider.
+     *
+     * @hidden
+     */
     @InternalApi
     public SegmentReadJournal(EventQueries queries) {
         this.queries = queries;

@@ -31,7 +31,7 @@ public record ClientCertificates(Path folder) {
     /** Generates the certificates in {@code folder}. */
     public static ClientCertificates make(Path folder) throws IOException, InterruptedException {
         Programs.assumeOpenSsl();
-Programs.assumeInstalled("keytool");
+        Programs.assumeInstalled("keytool");
         Process openssl = new ProcessBuilder("sh", "-ec", MAKE)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
 
 /** A single node of the real etcd, from Debian's package etcd-server, for comparisons. */
 public final class DebianEtcd implements AutoCloseable {

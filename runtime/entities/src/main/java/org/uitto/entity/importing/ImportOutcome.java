@@ -56,8 +56,19 @@ public record ImportOutcome(
                 + " entities were skipped" + (warnings.isEmpty() ? "" : ". Warnings: " + String.join(" ", warnings));
     }
 
-    /** Returns the number of entities that were not imported; the same as {@link #leftOut}. */
+    /** Returns the number of entities that were not imported. */
     public long skipped() {
+        return leftOut;
+    }
+
+    /**
+     * Returns the number of entities that were not imported.
+     *
+     * @deprecated use {@link #skipped}
+     */
+    @Deprecated(since = "0.6.0")
+    @Override
+    public long leftOut() {
         return leftOut;
     }
 }

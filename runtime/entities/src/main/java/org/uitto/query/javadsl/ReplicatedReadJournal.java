@@ -45,7 +45,11 @@ public final class ReplicatedReadJournal
                 LoadEventQuery {
     private final EventQueries queries;
 
-    /** Called by the plugin's provider. */
+    /**
+     * Called by the plugin's provider.
+     *
+     * @hidden
+     */
     @InternalApi
     public ReplicatedReadJournal(EventQueries queries) {
         this.queries = queries;

@@ -147,7 +147,7 @@ class EntityImportTest {
 
         assertEquals(1, outcome.entities());
         assertEquals(3, outcome.events());
-        assertEquals(5, outcome.leftOut());
+        assertEquals(5, outcome.skipped());
         assertEquals(
                 Map.of(
                         "Wallet|own",
@@ -217,7 +217,7 @@ class EntityImportTest {
     void acceptsGapsOnlyIfConfigured() throws Exception {
         journal.writeAsOne("Wallet|anna");
         journal.write("Wallet|anna", (Object[]) paid(1));
-        assertEquals(1, joined(wallets().run()).leftOut());
+        assertEquals(1, joined(wallets().run()).skipped());
 
         assertEquals(complete(1, 1), joined(wallets().withGaps().run()));
 
@@ -283,7 +283,7 @@ class EntityImportTest {
 
         assertFalse(unverified.isComplete());
         assertTrue(unverified.toString().contains("may not list entities"), unverified::toString);
-        assertEquals(1, counted.leftOut());
+        assertEquals(1, counted.skipped());
         assertTrue(counted.toString().contains("2 entities were expected, but 1 were found"), counted::toString);
         assertEquals(complete(2, 1), listed);
         assertEquals(1, listed.warnings().size(), listed::toString);

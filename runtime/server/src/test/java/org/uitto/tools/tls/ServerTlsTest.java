@@ -1,6 +1,5 @@
 package org.uitto.tools.tls;
 
-import org.uitto.internal.testing.Programs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
+import org.uitto.internal.testing.Programs;
 import org.uitto.tools.commandline.SettingsRefused;
 
 @Timeout(120)

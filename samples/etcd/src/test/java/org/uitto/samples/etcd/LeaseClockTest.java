@@ -7,15 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 import org.uitto.samples.etcd.RevisionedStore.Event;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 
 /** The lifetime of leases on a leader whose timer fires late. */
 class LeaseClockTest {
     private long nowMillis;
-    private final Rehearsal<Command, Event, Store> store = Rehearsal.of(new RevisionedStore(
-            new Limits(100, 1 << 20, 1 << 20, 1), ignored -> {}, new ReplicaEnvironment(() -> nowMillis, floor -> {})));
+    private final ReplicatedBehaviorTestKit<Command, Event, Store> store =
+            ReplicatedBehaviorTestKit.of(new RevisionedStore(
+                    new Limits(100, 1 << 20, 1 << 20, 1),
+                    ignored -> {},
+                    new ReplicaEnvironment(() -> nowMillis, floor -> {})));
     private Store state = store.emptyState();
 
     private void after(long millis, Command command) {
@@ -26,13 +29,15 @@ class LeaseClockTest {
     @ParameterizedTest
     @ValueSource(ints = {500, 540, 900, 1_900})
     void expiresALeaseOnTimeHoweverLateTheTicksAre(int tickMillis) {
-        after(0, new RevisionedStore.Grant(1, 60, Rehearsal.asker()));
-        after(tickMillis - 1, new RevisionedStore.Grant(2, 120, Rehearsal.asker())); // Just before a tick.
+        after(0, new RevisionedStore.Grant(1, 60, ReplicatedBehaviorTestKit.replyTo()));
+        after(
+                tickMillis - 1,
+                new RevisionedStore.Grant(2, 120, ReplicatedBehaviorTestKit.replyTo())); // Just before a tick.
         long grantedMillis = nowMillis;
         after(1, new RevisionedStore.Tick());
 
         while (state.lease(2) != null) {
-            after(tickMillis - 1, new RevisionedStore.KeepAlive(1, Rehearsal.asker()));
+            after(tickMillis - 1, new RevisionedStore.KeepAlive(1, ReplicatedBehaviorTestKit.replyTo()));
             after(1, new RevisionedStore.Tick());
         }
 
@@ -42,7 +47,7 @@ class LeaseClockTest {
 
     @Test
     void doesNotCountAPauseOfTheLeader() {
-        after(0, new RevisionedStore.Grant(1, 5, Rehearsal.asker()));
+        after(0, new RevisionedStore.Grant(1, 5, ReplicatedBehaviorTestKit.replyTo()));
 
         after(60_000, new RevisionedStore.Tick());
 

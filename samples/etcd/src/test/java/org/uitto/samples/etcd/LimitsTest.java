@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 import org.uitto.samples.etcd.RevisionedStore.Event;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import scala.Function0;
 import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;
@@ -31,13 +31,13 @@ import scala.concurrent.CanAwait;
 class LimitsTest {
     private static final String VALUE = "x".repeat(100);
 
-    private static Rehearsal<Command, Event, Store> store(Limits limits) {
-        return Rehearsal.of(new RevisionedStore(limits, state -> {}));
+    private static ReplicatedBehaviorTestKit<Command, Event, Store> store(Limits limits) {
+        return ReplicatedBehaviorTestKit.of(new RevisionedStore(limits, state -> {}));
     }
 
-    private static Rehearsal.Outcome<Event, Store> write(
-            Rehearsal<Command, Event, Store> store, Store state, TxnRequest request) {
-        return store.handle(state, new RevisionedStore.Write(request, Rehearsal.asker()));
+    private static ReplicatedBehaviorTestKit.Outcome<Event, Store> write(
+            ReplicatedBehaviorTestKit<Command, Event, Store> store, Store state, TxnRequest request) {
+        return store.handle(state, new RevisionedStore.Write(request, ReplicatedBehaviorTestKit.replyTo()));
     }
 
     @Test
@@ -93,7 +93,7 @@ class LimitsTest {
     @Test
     void refusesPutsButNotDeletesAtTheMemoryLimitOfANode() {
         var behavior = new RevisionedStore(new Limits(100, 1_000_000, 1_000_000, 1), committed -> {});
-        var store = Rehearsal.of(behavior);
+        var store = ReplicatedBehaviorTestKit.of(behavior);
         Store state = write(store, store.emptyState(), all(put("k", VALUE))).state();
 
         behavior.useMemoryLimit(() -> true);

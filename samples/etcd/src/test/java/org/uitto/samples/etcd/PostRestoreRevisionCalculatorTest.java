@@ -27,7 +27,7 @@ import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
-import org.uitto.replicated.Rehearsal;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 
 /** Revisions do not repeat after a restore, a recovery or a rebuild, and watches from lost revisions are canceled. */
 @Timeout(240)
@@ -45,12 +45,13 @@ class PostRestoreRevisionCalculatorTest {
     @Test
     void servesNothingBeforeTheRevisionIsBumped() {
         RevisionedStore behavior = new RevisionedStore(new Limits(100, 1 << 20, 1 << 20, 1), state -> {});
-        var store = Rehearsal.of(behavior);
-        var put = new RevisionedStore.Put(Requests.put("key", "value").getRequestPut(), Rehearsal.asker());
+        var store = ReplicatedBehaviorTestKit.of(behavior);
+        var put = new RevisionedStore.Put(
+                Requests.put("key", "value").getRequestPut(), ReplicatedBehaviorTestKit.replyTo());
         Store before = store.handle(store.emptyState(), put).state();
         behavior.onLineage(startedAt(0, 5));
 
-        Object located = store.handle(before, new RevisionedStore.Locate(Rehearsal.asker()))
+        Object located = store.handle(before, new RevisionedStore.Locate(ReplicatedBehaviorTestKit.replyTo()))
                 .reply();
         var refused = store.handle(before, put);
 

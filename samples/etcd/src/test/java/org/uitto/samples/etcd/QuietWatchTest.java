@@ -21,20 +21,20 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.serialization.Serializers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 import org.uitto.samples.etcd.RevisionedStore.Event;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 
 /** A watch continues across compacted revisions if, and only if, it has missed nothing in them. */
 class QuietWatchTest {
     private static final Limits LIMITS = new Limits(40, 1 << 20, 1 << 30, 1);
 
     private boolean isUpgraded;
-    private final Rehearsal<Command, Event, Store> store = Rehearsal.of(behavior());
+    private final ReplicatedBehaviorTestKit<Command, Event, Store> store = ReplicatedBehaviorTestKit.of(behavior());
     private Store state = store.emptyState();
 
     private void write(RequestOp... ops) {
-        state = store.handle(state, new RevisionedStore.Write(all(ops), Rehearsal.asker()))
+        state = store.handle(state, new RevisionedStore.Write(all(ops), ReplicatedBehaviorTestKit.replyTo()))
                 .state();
     }
 

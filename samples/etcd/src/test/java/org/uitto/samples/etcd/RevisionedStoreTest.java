@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.internal.testing.Seeds;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.etcd.RevisionedStore.Answer;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 import org.uitto.samples.etcd.RevisionedStore.Event;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.TestKitReport;
@@ -96,8 +96,9 @@ class RevisionedStoreTest {
 
     @Test
     void neverExpiresALeaseEarly() {
-        var store = Rehearsal.of(new RevisionedStore(AMPLE, state -> {}));
-        Store state = store.handle(store.emptyState(), new RevisionedStore.Grant(7, 2, Rehearsal.asker()))
+        var store = ReplicatedBehaviorTestKit.of(new RevisionedStore(AMPLE, state -> {}));
+        Store state = store.handle(
+                        store.emptyState(), new RevisionedStore.Grant(7, 2, ReplicatedBehaviorTestKit.replyTo()))
                 .state();
         for (int i = 0; i < 4; i++) {
             state = store.handle(state, new RevisionedStore.Tick()).state();

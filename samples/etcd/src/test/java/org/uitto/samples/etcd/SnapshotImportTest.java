@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 import org.uitto.samples.etcd.RevisionedStore.Event;
@@ -34,6 +33,7 @@ import org.uitto.samples.etcd.auth.AuthChange;
 import org.uitto.samples.etcd.database.ImportBatch;
 import org.uitto.samples.etcd.database.InvalidSnapshotException;
 import org.uitto.samples.etcd.database.SnapshotFile;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /** The import of snapshots that this server has exported. {@code MigrationTest} imports those of a real etcd. */
@@ -41,11 +41,12 @@ import org.uitto.tools.commandline.SettingsRefused;
 class SnapshotImportTest {
     private static final Limits AMPLE = new Limits(1_000_000, 1L << 30, 1L << 30, 1);
 
-    private final Rehearsal<Command, Event, Store> store = Rehearsal.of(new RevisionedStore(AMPLE, state -> {}));
+    private final ReplicatedBehaviorTestKit<Command, Event, Store> store =
+            ReplicatedBehaviorTestKit.of(new RevisionedStore(AMPLE, state -> {}));
 
     /** Returns a store with a compaction, a lease, a user, and revisions that are larger than a batch. */
     private Store source() {
-        Store state = store.handle(Store.EMPTY, new RevisionedStore.Grant(7, 600, Rehearsal.asker()))
+        Store state = store.handle(Store.EMPTY, new RevisionedStore.Grant(7, 600, ReplicatedBehaviorTestKit.replyTo()))
                 .state();
         for (int revision = 2; revision <= 6; revision++) {
             String prefix = "k" + revision % 3 + "/";
@@ -61,7 +62,7 @@ class SnapshotImportTest {
     }
 
     private Store write(Store state, RequestOp... ops) {
-        return store.handle(state, new RevisionedStore.Write(all(ops), Rehearsal.asker()))
+        return store.handle(state, new RevisionedStore.Write(all(ops), ReplicatedBehaviorTestKit.replyTo()))
                 .state();
     }
 
@@ -85,8 +86,8 @@ class SnapshotImportTest {
         return batches;
     }
 
-    private Rehearsal.Outcome<Event, Store> add(Store state, ImportBatch batch) {
-        return store.handle(state, new RevisionedStore.Import(batch, Rehearsal.asker()));
+    private ReplicatedBehaviorTestKit.Outcome<Event, Store> add(Store state, ImportBatch batch) {
+        return store.handle(state, new RevisionedStore.Import(batch, ReplicatedBehaviorTestKit.replyTo()));
     }
 
     @Test
@@ -123,7 +124,9 @@ class SnapshotImportTest {
         assertEquals(notEmpty, add(importing, batches(Store.EMPTY).get(1)).reply());
         assertEquals(
                 new RevisionedStore.Refused(EtcdError.IMPORT_IN_PROGRESS),
-                store.handle(importing, new RevisionedStore.Write(all(put("k", "v")), Rehearsal.asker()))
+                store.handle(
+                                importing,
+                                new RevisionedStore.Write(all(put("k", "v")), ReplicatedBehaviorTestKit.replyTo()))
                         .reply());
     }
 

@@ -1,12 +1,12 @@
 package org.uitto.laboratory.chaos;
 
-import java.util.Locale;
 import static org.uitto.laboratory.internal.chart.Chart.escaped;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.uitto.laboratory.chaos.ClusterObserver.NodeState;
@@ -48,7 +48,10 @@ final class ReportPage {
                 .count();
         return tile(
                         "operations",
-                        String.format(Locale.ROOT, "%,d", run.store().size() + run.counter().size()),
+                        String.format(
+                                Locale.ROOT,
+                                "%,d",
+                                run.store().size() + run.counter().size()),
                         "")
                 + tile("acknowledged", String.format(Locale.ROOT, "%,d", run.count(Outcome.OK)), "answered")
                 + tile("failed", String.format(Locale.ROOT, "%,d", run.count(Outcome.FAIL)), "failed")

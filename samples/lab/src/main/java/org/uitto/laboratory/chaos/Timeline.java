@@ -85,7 +85,8 @@ final class Timeline {
                 if (fault.nemesis() == nemesis) {
                     String family = family(nemesis);
                     String caption = fault.description()
-                            + String.format(Locale.ROOT, "; healthy again %.1f s after its end", fault.recoverySeconds());
+                            + String.format(
+                                    Locale.ROOT, "; healthy again %.1f s after its end", fault.recoverySeconds());
                     chart.bar("recovery " + family, fault.endNanos(), fault.healthyNanos(), y + 8, ROW - 14, caption);
                     chart.bar("fault " + family, fault.beginNanos(), fault.endNanos(), y + 4, ROW - 7, caption);
                 }

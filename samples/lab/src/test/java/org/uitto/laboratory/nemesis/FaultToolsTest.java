@@ -1,6 +1,5 @@
 package org.uitto.laboratory.nemesis;
 
-import org.uitto.internal.testing.Programs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.internal.testing.Programs;
 
 /** The tools that inject faults. A test is skipped, with the reason, where its tool is unavailable. */
 @Timeout(120)

@@ -47,6 +47,7 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 
 /** Nothing that has left a command handler changes afterwards, however it refers to the state and whichever object the handler got. */
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class HandlerRunnerTest {
     private static final List<String> ITEMS = List.of("jam", "rye", "tea");
 

@@ -66,8 +66,9 @@ public final class DeadlockDetector {
         if (running != null
                 && system.equals(running.system)
                 && group.equals(running.group)
-                && running.isLeader.getAsBoolean() && ReplyTargets.isFromLocalAsk(command)) {
-running.add(failure.get());
+                && running.isLeader.getAsBoolean()
+                && ReplyTargets.isFromLocalAsk(command)) {
+            running.add(failure.get());
         }
     }
 
@@ -94,9 +95,9 @@ running.add(failure.get());
             return;
         }
         if (parked == PARKED_CHECKS) {
-for (Consumer<ReplicationException> ask : List.copyOf(own)) {
-own.remove(ask);
-ask.accept(
+            for (Consumer<ReplicationException> ask : List.copyOf(own)) {
+                own.remove(ask);
+                ask.accept(
                         new ReplicationException.UnknownOutcome(
                                 "A handler of group " + group
                                         + " has asked its own group and blocks, but the group can reply only after that handler has returned. The"

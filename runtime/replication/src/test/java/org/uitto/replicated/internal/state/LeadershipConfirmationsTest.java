@@ -12,6 +12,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 
+@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class LeadershipConfirmationsTest {
     private final LeadershipConfirmations confirmations = new LeadershipConfirmations();
     private final ReadBatch reads =

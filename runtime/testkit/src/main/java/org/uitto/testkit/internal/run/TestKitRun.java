@@ -13,7 +13,6 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
@@ -29,6 +28,7 @@ import org.uitto.testkit.KitSettings;
 import org.uitto.testkit.KitSettings.HandlerChecks;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.RaftSimulation;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ScriptedRun;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SequentialSemantics;
@@ -235,7 +235,7 @@ final class TestKitRun<Command, Event, State> {
                             Kind.NOT_SERIALIZABLE,
                             "The events or commands of " + settings.name() + " cannot be serialized: " + missing);
                 });
-        State empty = Rehearsal.of(newBehavior()).emptyState();
+        State empty = ReplicatedBehaviorTestKit.of(newBehavior()).emptyState();
         values.serializationError(empty).ifPresent(error -> {
             throw new DetectedBug(
                     Kind.NOT_SERIALIZABLE,
@@ -373,7 +373,8 @@ final class TestKitRun<Command, Event, State> {
             String when,
             List<DetectedBug> found) {
         ReplicatedBehavior<Command, Event, State> behavior = settings.factory().apply(values.system());
-        Rehearsal<Command, Event, State> rehearsal = Rehearsal.of(RehearsedBehavior.ofActor(behavior));
+        ReplicatedBehaviorTestKit<Command, Event, State> rehearsal =
+                ReplicatedBehaviorTestKit.of(RehearsedBehavior.ofActor(behavior));
         HandlerChecker<Command, Event, State> checker =
                 new HandlerChecker<>(nameOf(behavior), values, found::add, List::of, () -> 0);
         applied.forEach(each -> checker.requireSame(each, rehearsal.apply(each.before(), each.event()), when));

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.replica.AlarmClock.CallOff;
 import org.uitto.replicated.internal.replica.AlarmClock.Command;
@@ -23,6 +22,7 @@ import org.uitto.replicated.internal.replica.AlarmClock.Order;
 import org.uitto.replicated.internal.replica.AlarmClock.State;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.Models;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 
@@ -190,7 +190,8 @@ class TimersTest {
 
     @Test
     void aRehearsalReturnsTheTimersOfAState() {
-        Rehearsal<Command, AlarmClock.Event, State> rehearsal = Rehearsal.of(new AlarmClock(0, isOrdered -> {}));
+        ReplicatedBehaviorTestKit<Command, AlarmClock.Event, State> rehearsal =
+                ReplicatedBehaviorTestKit.of(new AlarmClock(0, isOrdered -> {}));
         State ordered = rehearsal.apply(rehearsal.emptyState(), new AlarmClock.Ordered("noon", 30_000));
 
         assertEquals(Timers.none(), rehearsal.timers(rehearsal.emptyState()));

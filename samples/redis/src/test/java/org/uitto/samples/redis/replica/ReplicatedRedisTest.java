@@ -16,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.samples.redis.commands.CommandTable;
 import org.uitto.samples.redis.protocol.Bytes;
 import org.uitto.samples.redis.protocol.Reply;
@@ -25,12 +24,14 @@ import org.uitto.samples.redis.replica.ReplicatedRedis.Answers;
 import org.uitto.samples.redis.replica.ReplicatedRedis.Execute;
 import org.uitto.samples.redis.types.DatabaseKey;
 import org.uitto.samples.redis.types.Keyspace;
+import org.uitto.testkit.ReplicatedBehaviorTestKit;
 
 class ReplicatedRedisTest {
     private static final RequestResult ELSEWHERE = new RequestResult(null, RequestResult.NOT_QUEUED, null, 0);
 
     private final ReplicatedRedis behavior = newBehavior();
-    private final Rehearsal<ReplicatedRedis.Task, CommandsExecuted, Keyspace> store = Rehearsal.of(behavior);
+    private final ReplicatedBehaviorTestKit<ReplicatedRedis.Task, CommandsExecuted, Keyspace> store =
+            ReplicatedBehaviorTestKit.of(behavior);
 
     private static ReplicatedRedis newBehavior() {
         return new ReplicatedRedis(
@@ -68,7 +69,7 @@ class ReplicatedRedisTest {
 
     /** Executes a request, and checks that a follower computes the same state from the serialized event. */
     private Bytes execute(Request request) {
-        var outcome = store.handle(latest, new Execute("b", List.of(request), Rehearsal.asker()));
+        var outcome = store.handle(latest, new Execute("b", List.of(request), ReplicatedBehaviorTestKit.replyTo()));
         for (CommandsExecuted event : outcome.events()) {
             Output output = new Output(64, -1);
             CommandsExecuted.write(output, event);
@@ -126,8 +127,8 @@ class ReplicatedRedisTest {
         execute("SET key 1; DEL key");
         ReplicatedRedis next = newBehavior();
 
-        Object reply = Rehearsal.of(next)
-                .handle(latest, new Execute("b", List.of(transaction), Rehearsal.asker()))
+        Object reply = ReplicatedBehaviorTestKit.of(next)
+                .handle(latest, new Execute("b", List.of(transaction), ReplicatedBehaviorTestKit.replyTo()))
                 .reply();
 
         assertEquals("*-1\r\n", replyOf(((Answers) reply).answers().get(0)).toString());
@@ -164,7 +165,7 @@ class ReplicatedRedisTest {
     }
 
     private RequestResult ask(Keyspace state, String node, Request request) {
-        Execute execute = new Execute(node, List.of(request), Rehearsal.asker());
+        Execute execute = new Execute(node, List.of(request), ReplicatedBehaviorTestKit.replyTo());
         return ((Answers) store.handle(state, execute).reply()).answers().get(0);
     }
 
@@ -174,7 +175,7 @@ class ReplicatedRedisTest {
 
     private Keyspace withKey(String value) {
         Request set = Request.command(1, false, List.of(Bytes.of("SET"), Bytes.of("key"), Bytes.of(value)));
-        return store.handle(Keyspace.EMPTY, new Execute("a", List.of(set), Rehearsal.asker()))
+        return store.handle(Keyspace.EMPTY, new Execute("a", List.of(set), ReplicatedBehaviorTestKit.replyTo()))
                 .state();
     }
 

@@ -1,5 +1,8 @@
 package org.uitto;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.pattern.AskTimeoutException;
 import org.uitto.access.Connections;
 import org.uitto.backup.Backups;
 import org.uitto.balance.Balancing;
@@ -29,6 +33,8 @@ import org.uitto.internal.admin.NodeReplicas;
 import org.uitto.internal.admin.ReadinessCheck;
 import org.uitto.internal.admin.RemoteSplitGroups;
 import org.uitto.internal.admin.SplitChecks;
+import org.uitto.internal.census.CensusScope;
+import org.uitto.internal.census.CensusTaker;
 import org.uitto.internal.hosting.BackupClusterClient;
 import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.NodeEnvironment;
@@ -53,6 +59,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.proxy.UndeliveredCommands;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 import org.uitto.replicated.internal.tracing.CommandTracing;
+import org.uitto.text.internal.Durations;
 import org.uitto.tls.Certificates;
 import org.uitto.tls.internal.operator.OperatorLogins;
 
@@ -261,7 +268,9 @@ public final class Operations {
      * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<NodeStatus> statuses(String contact, Duration timeout) {
-        return adminClient.node(contact, timeout).thenApply(Operations::nodeStatus);
+        return census().node(contact, CensusScope.STARTED, timeout).thenCompose(node -> node.isResponsive()
+ ? completedFuture(new NodeStatus(node.statuses(), node.unresponsiveGroups()))
+ : failedFuture(new AskTimeoutException(node.others().reason().describe(contact) + " within " + Durations.format(timeout))));
     }
 
     /**
@@ -408,6 +417,14 @@ public final class Operations {
     public CompletionStage<SnapshotOutcome> takeSnapshot(String name, String contact, Duration timeout) {
         return adminClient.ask(new GroupId(name), contact, SnapshotOutcome.class, TakeSnapshot::new, timeout);
     }
+
+    /**
+     * Returns the means to take a census of the cluster. Not for users.
+     *
+     * @hidden
+     */
+@InternalApi
+public CensusTaker census() { return adminClient.census(); }
 
     /**
      * Returns this system's logins as an operator. Not for users.

@@ -1,10 +1,13 @@
 package org.uitto.entity;
 
+import org.uitto.replicated.FinalStateAware;
+
 /**
  * Implemented by the behavior of an entity that can delete itself. The entity is deleted by an event that leads to a
  * {@linkplain #isDeleted deleted state}. A later command finds a new entity with the empty state.
  */
-public interface Deletable<State> {
+public interface Deletable<State> extends FinalStateAware<State> {
     /** Returns whether an entity in {@code state} is deleted. Must be a pure function, like an event handler. */
-    boolean isDeleted(State state);
+    @Override
+boolean isDeleted(State state);
 }

@@ -19,6 +19,7 @@ import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.internal.admin.Deadline;
+import org.uitto.internal.census.Retry;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ErasureStatus.Outstanding;
@@ -125,12 +126,12 @@ public final class EntityErasure {
      */
     public CompletionStage<ErasureStatus> status(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
-        return new Poller(typeKey, Optional.of(entityId), timeout, status -> true).poll();
+        return poll(typeKey, Optional.of(entityId), timeout, status -> true);
     }
 
     /** Like {@link #status(EntityTypeKey, String, Duration)}, for all entities of the type that were erased so far. */
     public CompletionStage<ErasureStatus> status(EntityTypeKey<?> typeKey, Duration timeout) {
-        return new Poller(typeKey, Optional.empty(), timeout, status -> true).poll();
+        return poll(typeKey, Optional.empty(), timeout, status -> true);
     }
 
     private CompletionStage<ErasureStatus> query(
@@ -186,53 +187,22 @@ public final class EntityErasure {
      */
     public CompletionStage<ErasureStatus> awaitCompletion(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
-        return new Poller(
+        return poll(
                         typeKey,
                         Optional.of(entityId),
                         timeout,
-                        status -> status.outstanding().isEmpty())
-                .poll();
+                        status -> status.outstanding().isEmpty());
     }
 
     /** Repeats a query until its result is final, and also after a failure, such as during an election. */
-    private final class Poller {
-        private final CompletableFuture<ErasureStatus> result = new CompletableFuture<>();
-        private final EntityTypeKey<?> typeKey;
-        private final Optional<String> entityId;
-        private final Deadline deadline;
-        private final Predicate<ErasureStatus> isFinal;
-        private volatile Optional<ErasureStatus> latest = Optional.empty();
+    private CompletionStage<ErasureStatus> poll(EntityTypeKey<?> typeKey, Optional<String> entityId, Duration timeout, Predicate<ErasureStatus> isFinal) {
+Deadline deadline = Deadline.in(system, timeout);
+// A later query would report members as outstanding only because it could not wait.
+Retry retry = new Retry(POLL_INTERVAL, timeout.minus(POLL_INTERVAL).minus(MEMBER_TIMEOUT));
+return retry.until(system, () -> query(typeKey, entityId, deadline.remaining()), isFinal);
+}
 
-        Poller(
-                EntityTypeKey<?> typeKey,
-                Optional<String> entityId,
-                Duration timeout,
-                Predicate<ErasureStatus> isFinal) {
-            this.typeKey = typeKey;
-            this.entityId = entityId;
-            this.deadline = Deadline.in(system, timeout);
-            this.isFinal = isFinal;
-        }
-
-        CompletionStage<ErasureStatus> poll() {
-            query(typeKey, entityId, deadline.remaining()).whenComplete((status, failure) -> {
-                if (failure == null) {
-                    latest = Optional.of(status);
-                }
-                Duration remaining = deadline.remaining();
-                // A shorter query would report members as outstanding only because it could not wait.
-                boolean hasTime = remaining.compareTo(POLL_INTERVAL.plus(MEMBER_TIMEOUT)) > 0;
-                if (hasTime && (failure != null || !isFinal.test(status))) {
-                    system.scheduler().scheduleOnce(POLL_INTERVAL, this::poll, system.executionContext());
-                } else {
-                    latest.ifPresentOrElse(result::complete, () -> result.completeExceptionally(failure));
-                }
-            });
-            return result;
-        }
-    }
-
-    /** Returns the names of the groups that own or have owned the entity, oldest first, or of all groups of the type. */
+/** Returns the names of the groups that own or have owned the entity, oldest first, or of all groups of the type. */
     private static List<String> groupsIn(GroupLayout layout, EntityTypeKey<?> typeKey, Optional<String> entityId) {
         Optional<Integer> slice = entityId.map(typeKey::sliceOf);
         return layout.everOwned(slice.orElse(0), slice.orElse(EntityTypeKey.SLICES - 1)).stream()

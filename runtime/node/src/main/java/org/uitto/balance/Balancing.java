@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -15,11 +17,15 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.internal.census.Census;
+import org.uitto.internal.census.NodeCensus;
+import org.uitto.internal.census.Retry;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.GroupStatus;
 
@@ -28,6 +34,8 @@ import org.uitto.role.GroupStatus;
  * programs that react to nodes joining and leaving. Thread-safe.
  */
 public final class Balancing {
+private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
     private final ActorSystem<?> system;
     private final Access access;
     private final Executor executor;
@@ -96,9 +104,15 @@ public final class Balancing {
     }
 
     private BalancePlan computePlan(BalanceGoal goal, Set<NodeId> formerMembers, Duration timeout) {
-        ReplicaStatusCollector query = new ReplicaStatusCollector(Platform.of(system), access, goal, timeout);
-        SortedMap<String, List<GroupStatus>> replies = query.run();
-        Optional<NodesStatus> nodes = Platform.of(system).join(access.nodes(replies.keySet(), timeout));
+        Platform platform = Platform.of(system);
+Census census = new Retry(RETRY_INTERVAL, timeout).blockUntil(platform, () -> platform.join(census(goal, timeout)), found -> haveStarted(found, goal));
+SortedMap<String, List<GroupStatus>> replies = new TreeMap<>();
+Set<GroupId> unresponsive = new TreeSet<>();
+for (NodeCensus node : census.responsive()) {
+replies.put(node.address(), node.replicas());
+unresponsive.addAll(node.unresponsiveGroups());
+}
+Optional<NodesStatus> nodes = platform.join(access.nodes(replies.keySet(), timeout));
         boolean wouldBeUndone = nodes
                 .filter(status -> status.state() != NodesStatus.State.OFF && status.state() != NodesStatus.State.PAUSED)
                 .stream()
@@ -109,9 +123,22 @@ public final class Balancing {
             return BalancePlan.refused("Automatic balancing would move replicas back to " + goal.leaving()
                     + ". Use \"nodes retire\" to remove them, or run \"nodes pause\" first.");
         }
-        return new BalancePlanBuilder(goal, replies, query.unresponsiveGroups())
+        return new BalancePlanBuilder(goal, replies, unresponsive)
                 .plan(formerMembers, nodes.map(NodesStatus::zones).orElse(Map.of()));
     }
+
+    /** Asks the known nodes, those to be added, and all members that these report. */
+private CompletionStage<Census> census(BalanceGoal goal, Duration timeout) {
+Set<String> addresses = new TreeSet<>(access.contacts());
+addresses.addAll(goal.coming().values());
+return Census.collect(addresses, Census::memberAddresses, address -> access.replicas(address, timeout)
+ .thenApply(node -> NodeCensus.of(address, node.replicas().stream().map(replica -> new ReplicaStatus(replica, 0, false, 0, "")).toList(), node.silent())));
+}
+
+/** Returns whether the nodes to be added have started all groups. The plan reports those that do not reply. */
+private static boolean haveStarted(Census census, BalanceGoal goal) {
+return goal.coming().values().stream().map(census::node).filter(NodeCensus::isResponsive).allMatch(node -> node.started().containsAll(census.started()));
+}
 
     /**
      * Executes one move. This may take long, because the new members receive the log or a snapshot. The move is refused

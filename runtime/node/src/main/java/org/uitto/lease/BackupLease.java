@@ -10,7 +10,7 @@ import org.uitto.backup.internal.BackupHost;
 import org.uitto.lease.LeaseHolderActor.KeeperSetup;
 import org.uitto.platform.Platform;
 
-/** The lease of the node that makes continuous backups. It does not need Pekko Coordination. Loaded by name, because hosting is a lower layer. */
+/** The lease of the node that makes continuous backups. It does not need Pekko Coordination. */
 final class BackupLease implements BackupHost.Lease {
     private final LeaseDeadline deadline = new LeaseDeadline();
     private final Platform platform;

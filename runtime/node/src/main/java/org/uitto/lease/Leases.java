@@ -7,8 +7,10 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.backup.internal.BackupHost;
 
 /**
  * The extension that hosts the lease registry. On a member it runs a replica of the registry, and it starts
@@ -39,7 +41,15 @@ public final class Leases implements Extension {
         return ID.apply(system);
     }
 
-    ActorRef<LeaseCommand> registry() {
+    /**
+     * Creates the lease of continuous backups. Not for users.
+     *
+     * @hidden
+     */
+@InternalApi
+public BackupHost.Lease backupLease(String node) { return new BackupLease(system, node); }
+
+ActorRef<LeaseCommand> registry() {
         return registry;
     }
 

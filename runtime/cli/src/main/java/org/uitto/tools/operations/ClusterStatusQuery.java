@@ -1,22 +1,23 @@
 package org.uitto.tools.operations;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
+import org.uitto.backup.internal.SliceOwners;
+import org.uitto.internal.census.Census;
+import org.uitto.internal.census.CensusScope;
+import org.uitto.internal.census.NodeCensus;
 
 /**
  * Queries the status of a cluster's nodes in parallel: the configured ones, and the other members that these report. If
@@ -24,11 +25,11 @@ import org.uitto.Raft;
  */
 final class ClusterStatusQuery {
     private final List<String> contacts;
-    private final BiFunction<String, Duration, CompletionStage<NodeStatus>> nodes;
+    private final BiFunction<String, Duration, CompletionStage<NodeCensus>> nodes;
 
     private Set<String> members = Set.of();
 
-    private record Reply(NodeStatus status, long nanos) {}
+    private Census latest = Census.of(List.of());
 
     /**
      * Creates a query.
@@ -36,17 +37,19 @@ final class ClusterStatusQuery {
      * @param contacts the addresses to ask first
      * @param nodes asks the node at an address for its status, with the given timeout
      */
-    ClusterStatusQuery(List<String> contacts, BiFunction<String, Duration, CompletionStage<NodeStatus>> nodes) {
+    ClusterStatusQuery(List<String> contacts, BiFunction<String, Duration, CompletionStage<NodeCensus>> nodes) {
         this.contacts = contacts;
         this.nodes = nodes;
     }
 
     /** Creates a query for the cluster that {@code raft} is configured with. */
     static ClusterStatusQuery of(Raft raft) {
-        return new ClusterStatusQuery(
-                raft.operations().contacts(),
-                (contact, timeout) -> raft.operations().statuses(contact, timeout));
-    }
+        return of(raft, CensusScope.STARTED);
+}
+
+static ClusterStatusQuery of(Raft raft, CensusScope scope) {
+return new ClusterStatusQuery(raft.operations().contacts(), (contact, timeout) -> raft.operations().census().node(contact, scope, timeout));
+}
 
     /**
      * Queries all nodes once.
@@ -54,16 +57,12 @@ final class ClusterStatusQuery {
      * @param timeouts gives the timeout for each address
      */
     TimestampedClusterView sample(Function<String, Duration> timeouts) {
-        SortedMap<String, Optional<Reply>> replies = new TreeMap<>();
-        ask(contacts, timeouts, replies);
-        if (view(replies).groups().isEmpty()) {
-            ask(members, timeouts, replies);
-        }
-        ask(view(replies).addressesOfMissingMembers(), timeouts, replies);
-        Map<String, Long> nanos = new TreeMap<>();
-        replies.forEach((contact, reply) -> reply.ifPresent(received -> nanos.put(contact, received.nanos())));
-        ClusterView view = view(replies).withStaleContacts();
-        if (!view.groups().isEmpty()) {
+        Map<String, Long> nanos = new ConcurrentHashMap<>();
+latest = Census.collect(contacts, this::furtherAddresses, contact -> nodes.apply(contact, timeouts.apply(contact))
+ .whenComplete((node, failure) -> nanos.put(contact, System.nanoTime()))).toCompletableFuture().join();
+nanos.keySet().removeAll(latest.unresponsive());
+ClusterView view = view(latest).withStaleContacts();
+if (!view.groups().isEmpty()) {
             members = contactsOfMembers(view);
         }
         return new TimestampedClusterView(view, nanos);
@@ -77,27 +76,24 @@ final class ClusterStatusQuery {
                 .collect(Collectors.toSet());
     }
 
-    private void ask(
-            Collection<String> addresses, Function<String, Duration> timeouts, Map<String, Optional<Reply>> replies) {
-        Map<String, CompletableFuture<Optional<Reply>>> inFlight = new TreeMap<>();
-        for (String contact : addresses) {
-            if (!replies.containsKey(contact)) {
-                inFlight.put(
-                        contact,
-                        nodes.apply(contact, timeouts.apply(contact))
-                                .handle((status, failure) -> Optional.ofNullable(status)
-                                        .map(received -> new Reply(received, System.nanoTime())))
-                                .toCompletableFuture());
-            }
-        }
-        inFlight.forEach((contact, reply) -> replies.put(contact, reply.join()));
-    }
+    /** Describes the entity types and actors that the last sample has found stored, and that no node runs. */
+List<String> storedOnlyWarnings() {
+return latest.storedOnly().stream().map(SliceOwners::firstGroupOf).distinct()
+ .map(name -> "No responding node runs " + name + ", but its data is stored. Deploy a release that has it or, if it is no longer needed, run \"retire\".").toList();
+}
 
-    private static ClusterView view(Map<String, Optional<Reply>> replies) {
-        SortedMap<String, NodeStatus> received = new TreeMap<>();
-        SortedSet<String> unresponsive = new TreeSet<>();
-        replies.forEach((contact, reply) -> reply.ifPresentOrElse(
-                present -> received.put(contact, present.status()), () -> unresponsive.add(contact)));
-        return new ClusterView(received, unresponsive, new TreeSet<>());
-    }
+private Set<String> furtherAddresses(Census census) {
+ClusterView view = view(census);
+Set<String> further = new TreeSet<>(view.addressesOfMissingMembers());
+if (view.groups().isEmpty()) {
+further.addAll(members);
+}
+return further;
+}
+
+private static ClusterView view(Census census) {
+SortedMap<String, NodeStatus> replies = new TreeMap<>();
+census.responsive().forEach(node -> replies.put(node.address(), new NodeStatus(node.statuses(), node.unresponsiveGroups())));
+return new ClusterView(replies, census.unresponsive(), new TreeSet<>());
+}
 }

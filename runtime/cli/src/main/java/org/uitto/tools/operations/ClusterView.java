@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
 import org.uitto.backup.internal.SliceOwners;
-import org.uitto.internal.admin.DeploymentCheck;
+import org.uitto.internal.census.GroupCopy;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -167,7 +167,7 @@ record ClusterView(
         List<Replica> replicas = byGroup.getOrDefault(group, List.of());
         if (!replicas.stream()
                         .allMatch(replica ->
-                                DeploymentCheck.isEmpty(replica.status().group()))
+                                GroupCopy.isEmpty(replica.status().group()))
                 || !SliceOwners.firstGroupOf(group).equals(group)) {
             return List.of();
         }

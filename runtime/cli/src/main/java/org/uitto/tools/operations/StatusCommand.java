@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.backup.BackupStatus;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.internal.census.CensusScope;
 import org.uitto.log.GroupId;
 import org.uitto.tls.Certificates;
 import org.uitto.tools.commandline.ExitCode;
@@ -77,7 +78,8 @@ public final class StatusCommand implements Callable<Integer> {
     public Integer call() {
         Duration interval = cluster.seconds("--interval", intervalSeconds);
         return cluster.withClient(raft -> {
-            ClusterStatusQuery query = ClusterStatusQuery.of(raft);
+            // Listing a database journal is too expensive for every poll.
+ClusterStatusQuery query = ClusterStatusQuery.of(raft, watch || named != null ? CensusScope.STARTED : CensusScope.ALL);
             return watch ? watch(raft, query, interval) : printStatus(raft, query);
         });
     }
@@ -108,6 +110,7 @@ public final class StatusCommand implements Callable<Integer> {
             all.notFoundMessage(group).ifPresent(problems::add);
         }
         List<String> warnings = warnings(raft, view);
+warnings.addAll(query.storedOnlyWarnings());
         new GroupHealthChecks(view)
                 .missingVoters(raft.operations().expectedVoters())
                 .ifPresent(warnings::add);

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.uitto.NodeStatus;
+import org.uitto.internal.census.NodeCensus;
 import org.uitto.role.GroupStatus.Role;
 
 /** The polling of nodes by {@code top}, and its timeouts. */
@@ -25,11 +26,11 @@ class TopPollerTest {
 
     private final Map<String, Duration> timeouts = new ConcurrentHashMap<>();
 
-    private CompletionStage<NodeStatus> ask(String contact, Duration timeout) {
+    private CompletionStage<NodeCensus> ask(String contact, Duration timeout) {
         timeouts.put(contact, timeout);
         return contact.equals("away:1")
                 ? CompletableFuture.failedFuture(new TimeoutException())
-                : CompletableFuture.completedFuture(new NodeStatus(List.of(), List.of()));
+                : CompletableFuture.completedFuture(NodeCensus.of(contact, List.of(), List.of()));
     }
 
     @Test
@@ -52,7 +53,7 @@ class TopPollerTest {
         ClusterStatusQuery query = new ClusterStatusQuery(
                 List.of("one:1"),
                 (contact, timeout) -> up.contains(contact)
-                        ? CompletableFuture.completedFuture(status)
+                        ? CompletableFuture.completedFuture(NodeCensus.of(contact, status.groups(), List.of()))
                         : CompletableFuture.failedFuture(new TimeoutException()));
         query.sample(contact -> LONG);
         up.remove("one:1");
@@ -67,7 +68,7 @@ class TopPollerTest {
     @Test
     void anUnresponsiveNodeDoesNotSkewOtherReplyTimes() {
         AtomicLong gaveUp = new AtomicLong();
-        CompletionStage<NodeStatus> away = new CompletableFuture<NodeStatus>()
+        CompletionStage<NodeCensus> away = new CompletableFuture<NodeCensus>()
                 .orTimeout(50, TimeUnit.MILLISECONDS)
                 .whenComplete((status, failure) -> gaveUp.set(System.nanoTime()));
 

@@ -1,6 +1,7 @@
 package org.uitto.internal.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.uitto.internal.census.GroupCopy.isEmpty;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -16,9 +17,10 @@ import org.apache.pekko.pattern.Patterns;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageResults;
+import org.uitto.internal.census.CensusScope;
+import org.uitto.internal.census.NodeCensus;
 import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
-import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
 /**
@@ -47,13 +49,6 @@ public final class DeploymentCheck {
     public DeploymentCheck(AdminClient admin, Function<GroupId, List<String>> contacts) {
         this.admin = admin;
         this.contacts = contacts;
-    }
-
-    /** Returns whether a replica has loaded its log, and that is empty. */
-    public static boolean isEmpty(GroupStatus replica) {
-        return replica.role() != GroupStatus.Role.RECOVERING
-                && replica.role() != GroupStatus.Role.HALTED
-                && replica.lastLog().index() == 0;
     }
 
     /**
@@ -135,11 +130,11 @@ public final class DeploymentCheck {
         CompletableFuture<Boolean> hasMajority = new CompletableFuture<>();
         AtomicInteger replyCount = new AtomicInteger();
         var unused = StageResults.all(voters.stream()
-                        .map(contact -> admin.node(contact, timeout).thenAccept(node -> {
+                        .map(contact -> admin.census().node(contact, CensusScope.STARTED, timeout).thenAccept(node -> {
                             if (runsOnlyOthers(node, names, hasLog)) {
                                 hasOtherRelease.complete(true);
                             }
-                            if (2 * replyCount.incrementAndGet() > voters.size()) {
+                            if (node.isResponsive() && 2 * replyCount.incrementAndGet() > voters.size()) {
                                 hasMajority.complete(true);
                             }
                         }))
@@ -149,15 +144,12 @@ public final class DeploymentCheck {
         return hasOtherRelease.thenCombine(hasMajority, Boolean::logicalAnd);
     }
 
-    private static boolean runsOnlyOthers(NodeReplicas node, List<GroupId> names, boolean ownHasLog) {
-        List<GroupStatus> replicas =
-                node.statuses().stream().map(ReplicaStatus::group).toList();
-        return node.unresponsive().isEmpty()
-                && replicas.stream().noneMatch(replica -> names.contains(SliceOwners.firstGroupOf(replica.group())))
-                && replicas.stream().anyMatch(replica -> ownHasLog || hasLog(replica));
-    }
+    private static boolean runsOnlyOthers(NodeCensus node, List<GroupId> names, boolean ownHasLog) {
+return node.unresponsiveGroups().isEmpty() && node.started().stream().map(SliceOwners::firstGroupOf).noneMatch(names::contains)
+ && node.replicas().stream().anyMatch(replica -> ownHasLog || hasLog(replica));
+}
 
-    private static boolean hasLog(GroupStatus replica) {
+private static boolean hasLog(GroupStatus replica) {
         return replica.lastLog().index() > 0;
     }
 
@@ -176,33 +168,26 @@ public final class DeploymentCheck {
     }
 
     private List<CompletionStage<Voter>> ask(GroupStatus replica, Duration timeout) {
-        return votersOf(replica).map(contact -> ask(replica, contact, timeout)).toList();
-    }
+        CensusScope scope = CensusScope.NODES.naming(List.of(replica.group()));
+return votersOf(replica).map(contact -> admin.census().node(contact, scope, timeout).thenApply(node -> voterOf(node, replica))).toList();
+}
 
-    /** A group that has a log is being removed only if the voter has started without it. */
-    private CompletionStage<Voter> ask(GroupStatus replica, String contact, Duration timeout) {
-        GroupId group = replica.group();
-        return admin.directory(contact, timeout)
-                .thenCompose(node -> {
-                    if (node.groups().contains(group)) {
-                        return admin.status(group, contact, false, timeout)
-                                .handle((status, failure) ->
-                                        status == null ? Voter.MAY_HAVE_LOG : voterOf(status.group()));
-                    }
-                    boolean isStarting =
-                            node.groups().isEmpty() || node.version().orElse(1) == 0;
-                    return completedFuture(
-                            node.groups().contains(SliceOwners.firstGroupOf(group)) || (isStarting && hasLog(replica))
-                                    ? Voter.MAY_HAVE_LOG
-                                    : Voter.ABSENT);
-                })
-                .exceptionally(failure -> Voter.UNRESPONSIVE);
-    }
+/** A group that has a log is being removed only if the voter has started without it. */
+private static Voter voterOf(NodeCensus node, GroupStatus own) {
+GroupId group = own.group();
+if (!node.isResponsive()) {
+return Voter.UNRESPONSIVE;
+} else if (node.started().contains(group)) {
+return node.copyOf(group).status().map(status -> voterOf(status.group())).orElse(Voter.MAY_HAVE_LOG);
+}
+boolean isStarting = node.started().isEmpty() || node.isStarting();
+return node.started().contains(SliceOwners.firstGroupOf(group)) || (isStarting && hasLog(own)) ? Voter.MAY_HAVE_LOG : Voter.ABSENT;
+}
 
-    private static Voter voterOf(GroupStatus replica) {
-        if (replica.role() == GroupStatus.Role.RECOVERING) {
-            return Voter.LOADING;
-        }
-        return isEmpty(replica) ? Voter.EMPTY : Voter.MAY_HAVE_LOG;
-    }
+private static Voter voterOf(GroupStatus replica) {
+if (replica.role() == GroupStatus.Role.RECOVERING) {
+return Voter.LOADING;
+}
+return isEmpty(replica) ? Voter.EMPTY : Voter.MAY_HAVE_LOG;
+}
 }

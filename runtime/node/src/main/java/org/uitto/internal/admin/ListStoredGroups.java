@@ -16,6 +16,4 @@ public record ListStoredGroups(List<GroupId> named, boolean includesUnstarted, A
         implements NoSerializationVerificationNeeded {
     public static final String ACTOR = "uitto-stored-groups";
 
-    /** The most groups in a request or a reply. */
-    public static final int MAX_GROUPS = 500;
-}
+    }

@@ -100,7 +100,7 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
             return completedFuture(node);
         } else if (Math.max(node.version(), scope.knownVersion()) < ProtocolVersion.FIFTH) {
             return completedFuture(node.withOthers(GroupCopy.unknown(
-                    node.version() == NodeCensus.NO_VERSION ? Uncertainty.NODE_STARTING : Uncertainty.OLD_VERSION)));
+                    node.isStarting() ? Uncertainty.NODE_STARTING : Uncertainty.OLD_VERSION)));
         }
         List<GroupId> named = scope.named().stream()
                 .filter(group -> !node.started().contains(group))

@@ -49,7 +49,10 @@ public record NodeCensus(
         return !others.isUnknownBecause(Uncertainty.NODE_UNRESPONSIVE);
     }
 
-    /** Returns the replies of the running and loading replicas, sorted by group. */
+    /** Returns whether the node replies, but has not read its protocol version from its data yet. */
+public boolean isStarting() { return isResponsive() && version == NO_VERSION; }
+
+/** Returns the replies of the running and loading replicas, sorted by group. */
     public List<ReplicaStatus> statuses() {
         return copies.values().stream().flatMap(copy -> copy.status().stream()).toList();
     }

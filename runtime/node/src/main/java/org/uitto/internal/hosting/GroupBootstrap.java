@@ -93,8 +93,7 @@ final class GroupBootstrap {
     GroupAbsenceCheck absenceCheck(GroupId group, Configuration bootstrap, boolean isFromSplit) {
         // The log of its parent shows that the group of a split is new.
         boolean needsReplies = !isFromSplit && !settings.bootstrapDelay().isZero();
-        return new GroupAbsenceCheck(
-                admin,
+        return new GroupAbsenceCheck(admin.census(),
                 group,
                 () -> needsReplies ? nodesOutside(bootstrap) : List.of(),
                 settings.bootstrapDelay(),

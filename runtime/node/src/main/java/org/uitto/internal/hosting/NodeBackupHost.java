@@ -1,13 +1,13 @@
 package org.uitto.internal.hosting;
 
-import java.lang.reflect.Constructor;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.uitto.backup.internal.BackupHost;
+import org.uitto.backup.internal.BackupLeaseProvider;
 import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
 
@@ -35,19 +35,12 @@ public record NodeBackupHost(
         if (hosting.running().isEmpty()) {
             return Optional.empty();
         }
-        try {
-            Constructor<? extends Lease> constructor = Class.forName("org.uitto.lease.BackupLease")
-                    .asSubclass(Lease.class)
-                    .getDeclaredConstructor(ActorSystem.class, String.class);
-            constructor.setAccessible(true);
-            return Optional.of(constructor.newInstance(environment.system(), node()));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(
-                    "Cannot start the lease group: " + (e.getCause() == null ? e : e.getCause()), e);
-        }
-    }
+        return Optional.of(ServiceLoader.load(BackupLeaseProvider.class, BackupLeaseProvider.class.getClassLoader()).findFirst()
+.orElseThrow(() -> new IllegalStateException("The class path lacks META-INF/services/" + BackupLeaseProvider.class.getName() + ". Keep that file when you repackage Uitto."))
+.open(environment.system(), node()));
+}
 
-    @Override
+@Override
     public Optional<GroupIdentity> identity() {
         return hosting.identityOf(
                 new GroupId(environment.system().settings().config().getString("uitto.lease.group")));

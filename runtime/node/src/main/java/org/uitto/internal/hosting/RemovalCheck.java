@@ -33,6 +33,9 @@ import org.uitto.role.internal.RoleObserver;
 /**
  * Decides when a node may delete its data of a group. Its own log is not enough: the removal in it may be uncommitted, and a node that was down has
  * none. So a replica that is not a member, or has no leader, asks the leader from time to time. Observes one start of a replica.
+ *
+ * <p>Entities are always deleted, because erasures wait for that. A single actor is deleted only if its data could keep the node from joining again:
+ * when the node retires, or when a restore or recovery has replaced the group that it had left.
  */
 final class RemovalCheck implements RoleObserver {
     private static final Duration MIN_DELAY = Duration.ofSeconds(10);
@@ -46,6 +49,7 @@ final class RemovalCheck implements RoleObserver {
     private final LeaderSearch search;
     private final GroupId group;
     private final NodeId self;
+private final boolean hostsEntities;
     private final BooleanSupplier isRunning;
     private final Consumer<Order> delete;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -56,12 +60,12 @@ final class RemovalCheck implements RoleObserver {
     RemovalCheck(
             NodeEnvironment environment,
             LeaderSearch search,
-            GroupId group,
-            BooleanSupplier isRunning,
+            GroupId group, boolean hostsEntities, BooleanSupplier isRunning,
             Consumer<Order> delete) {
         this.environment = environment;
         this.search = search;
         this.group = group;
+this.hostsEntities = hostsEntities;
         this.self = environment.settings().node().orElseThrow();
         this.isRunning = isRunning;
         this.delete = delete;
@@ -110,7 +114,7 @@ final class RemovalCheck implements RoleObserver {
         schedule(Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY)));
         if (own != null && own.last().equals(Tombstone.DELETING)) {
             delete.accept(new Order(group, own.last(), own.members()));
-        } else if (own != null) {
+        } else if (own != null && (deletesAfterRemoval() || !own.members().isMember(self))) {
             search.contacts()
                     .apply(group)
                     .learn(own.members().members().values().stream()
@@ -122,7 +126,11 @@ final class RemovalCheck implements RoleObserver {
         }
     }
 
-    /** Returns whether every voter has a committed configuration without this node, so that none can need its vote or its entries. */
+    private boolean deletesAfterRemoval() {
+return hostsEntities || environment.registry().isAskedToRetire();
+}
+
+/** Returns whether every voter has a committed configuration without this node, so that none can need its vote or its entries. */
     private boolean excludes(GroupStatus leader, Candidate own) {
         Configuration members = leader.configuration();
         return !members.isMember(self)
@@ -158,9 +166,10 @@ final class RemovalCheck implements RoleObserver {
     /** A restore or recovery removes nodes without their group's consent, so it counts only for a node that had left before. */
     private boolean continues(Lineage leader, Candidate own) {
         boolean hasLeft = !own.members().isMember(self);
-        return historyId == Lineage.NO_ID
-                ? hasLeft
-                : leader.currentId() == historyId
-                        || (hasLeft && leader.histories().stream().anyMatch(history -> history.id() == historyId));
-    }
+        if (historyId == Lineage.NO_ID) {
+return hasLeft && deletesAfterRemoval();
+}
+return leader.currentId() == historyId ? deletesAfterRemoval()
+ : hasLeft && leader.histories().stream().anyMatch(history -> history.id() == historyId);
+}
 }

@@ -340,16 +340,14 @@ final class ReplicaFactory {
                     .and(logBudget.observer(group, own.start()))
                     .and(
                             StateMachineDefinition.of(behavior).hostsEntities()
-                                    ? removal.and(removalCheck())
-                                    : RoleObserver.NONE);
+                                    ? removal : RoleObserver.NONE).and(removalCheck());
         }
 
         private RemovalCheck removalCheck() {
             return new RemovalCheck(
                     environment,
                     search,
-                    group,
-                    () -> hosted.find(group, own.start()).isPresent(),
+                    group, StateMachineDefinition.of(behavior).hostsEntities(), () -> hosted.find(group, own.start()).isPresent(),
                     order -> {
                         deletions.put(group, order);
                         supervisor.restart(group, own.start());

@@ -2,20 +2,16 @@ package org.uitto.internal.hosting;
 
 import com.typesafe.config.Config;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,38 +25,29 @@ import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
 import org.uitto.backup.internal.RestoreTime;
 import org.uitto.folder.FolderLock;
-import org.uitto.internal.admin.AdminClient;
-import org.uitto.internal.admin.DeploymentCheck;
-import org.uitto.internal.admin.NodeReplicas;
 import org.uitto.internal.settings.SettingException;
 import org.uitto.internal.settings.StoredGroups;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.ReplicaStatus;
-import org.uitto.role.GroupStatus;
 
 /**
  * Restores the backup in {@code uitto.backup.restore-from} on the first node of a new cluster, before any replica starts. The other nodes cannot
  * bootstrap a group meanwhile, because that needs all initial members. Blocks its thread.
  */
 public final class StartupRestore {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
-    private static final int POLLS_PER_WARNING = 20;
-
     private final NodeEnvironment environment;
     private final ActorSystem<?> system;
     private final Platform platform;
     private final Config config;
-    private final AdminClient admin;
+    
 
     private StartupRestore(NodeEnvironment environment) {
         this.environment = environment;
         this.system = environment.system();
         this.platform = Platform.of(system);
         this.config = system.settings().config();
-        this.admin = new AdminClient(system, environment.settings(), environment.remoting());
+        
     }
 
     /**
@@ -84,7 +71,7 @@ public final class StartupRestore {
         }
     }
 
-    /** A single initial member knows no node to ask, so only a used location keeps it from restoring again after the loss of its disk. */
+    /** A single initial member knows no node to ask, so only a used location keeps it from restoring again if it loses its disk while the others are down. */
     private static void refuseToJoinSingleMember(NodeEnvironment environment) {
         UittoSettings settings = environment.settings();
         Config config = environment.system().settings().config();
@@ -116,7 +103,7 @@ public final class StartupRestore {
 
     private void run(NodeId self) throws IOException {
         String source = BackupSettings.normalize(config.getString(BackupSettings.RESTORE_FROM));
-        if (hasLogs(self) || hasRunningCluster()) {
+        if (hasLogs(self) || new RunningClusterCheck(environment).hasData()) {
             system.log().info("Not restoring from {}, because this cluster already has data.", source);
             return;
         }
@@ -188,46 +175,4 @@ public final class StartupRestore {
                 && !platform.join(StoredGroups.list(system, self)).orElseThrow().isEmpty();
     }
 
-    /**
-     * Tells a new cluster from one in which this node has lost its disk. Waits until another node shows entries, or until all of them have run
-     * only empty replicas for {@code uitto.raft.bootstrap-delay}.
-     */
-    private boolean hasRunningCluster() throws IOException {
-        Set<String> others = new TreeSet<>(environment.settings().contacts());
-        others.remove(environment.settings().self().orElseThrow().toString());
-        long emptySinceNanos = platform.nanoTime();
-        for (int poll = 1; !others.isEmpty(); poll++) {
-            List<String> unconfirmed = new ArrayList<>();
-            for (String contact : others) {
-                NodeReplicas node = platform.join(admin.node(contact, REQUEST_TIMEOUT)
-                        .exceptionally(failure -> new NodeReplicas(List.of(), List.of())));
-                List<GroupStatus> replicas =
-                        node.statuses().stream().map(ReplicaStatus::group).toList();
-                if (replicas.stream().anyMatch(replica -> replica.lastLog().index() > 0)) {
-                    return true;
-                } else if (replicas.isEmpty()
-                        || !node.unresponsive().isEmpty()
-                        || !replicas.stream().allMatch(DeploymentCheck::isEmpty)) {
-                    unconfirmed.add(contact);
-                    emptySinceNanos = platform.nanoTime();
-                }
-            }
-            if (unconfirmed.isEmpty()
-                    && platform.nanoTime() - emptySinceNanos
-                            >= environment.settings().bootstrapDelay().toNanos()) {
-                break;
-            } else if (environment.watcher().isSystemTerminating()
-                    || Thread.currentThread().isInterrupted()) {
-                throw new InterruptedIOException("The node was stopped.");
-            } else if (poll % POLLS_PER_WARNING == 3 && !unconfirmed.isEmpty()) {
-                system.log()
-                        .warn(
-                                "The restore waits until the nodes at {} have started their groups and shown that they have no data."
-                                        + " If this node only replaces its disk, remove uitto.backup.restore-from.",
-                                unconfirmed);
-            }
-            platform.sleep(POLL_INTERVAL);
-        }
-        return false;
     }
-}

@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.internal.admin.ListStoredGroups;
+import org.uitto.internal.census.NodeRequests;
 import org.uitto.internal.hosting.JournalProbe.Contents;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -53,7 +54,7 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
         CompletionStage<Void> all = completedFuture(null);
         for (GroupId group : groups) {
             all = all.thenCompose(done -> hasData(group, 1)).thenAccept(hasData -> {
-                if (hasData && found.size() < ListStoredGroups.MAX_GROUPS) {
+                if (hasData && found.size() < NodeRequests.MAX_GROUPS) {
                     found.add(group);
                 }
             });

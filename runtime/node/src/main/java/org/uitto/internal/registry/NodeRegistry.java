@@ -123,7 +123,9 @@ public final class NodeRegistry {
         return fingerprint;
     }
 
-    public boolean isLoaded() {
+    public synchronized boolean isAskedToRetire() { return isAskedToRetire; }
+
+public boolean isLoaded() {
         return isLoaded;
     }
 

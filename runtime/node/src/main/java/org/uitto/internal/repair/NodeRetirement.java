@@ -1,6 +1,7 @@
 package org.uitto.internal.repair;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,18 +16,19 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.uitto.backup.internal.SliceOwners;
 import org.uitto.balance.Balancing;
 import org.uitto.balance.MoveOutcome;
 import org.uitto.balance.NodesStatus.State;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.Deadline;
-import org.uitto.internal.admin.ErasureQuery;
-import org.uitto.internal.admin.ListStoredGroups;
-import org.uitto.internal.admin.NodeReplicas;
+import org.uitto.internal.census.Census;
+import org.uitto.internal.census.CensusScope;
+import org.uitto.internal.census.NodeCensus;
+import org.uitto.internal.census.Retry;
 import org.uitto.internal.registry.NodeRecord;
 import org.uitto.internal.registry.Registry;
 import org.uitto.internal.registry.RegistryClient;
@@ -38,10 +40,7 @@ import org.uitto.internal.repair.RepairPolicy.Step;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.ReplicaStatus;
-import org.uitto.role.GroupStatus;
 
 /**
  * One call of {@link org.uitto.Operations#retireNodes}: marks the nodes as retiring in the registry, moves their replicas, and has them forgotten.
@@ -75,6 +74,7 @@ public final class NodeRetirement {
 
     private Optional<Deadline> deletionDeadline = Optional.empty();
     private boolean isStarted;
+private String lastReason = "";
 
     public NodeRetirement(
             ActorSystem<?> system,
@@ -106,36 +106,45 @@ public final class NodeRetirement {
         ping(client.allAddresses());
         requireKnownNodes();
         Deadline refusal = Deadline.in(system, REFUSAL_DELAY);
-        for (String last = ""; ; platform.sleep(PAUSE)) {
-            String reason;
-            try {
-                reason = round(deadline);
-            } catch (CompletionException e) {
-                reason = "A node stopped replying.";
-            }
-            if (reason.isEmpty()) {
-                return Done.getInstance();
-            } else if (!isStarted && refusal.isExpired()) {
-                throw new IllegalStateException("Refused, and nothing has changed: " + reason);
-            } else if (isStarted
-                    && (deadline.isExpired()
-                            || system.getWhenTerminated().toCompletableFuture().isDone())) {
-                throw new IllegalStateException("Nodes " + leaving + " are still retiring, and must keep running. "
-                        + reason + " Run \"nodes retire\" again, or end it with --cancel.");
-            } else if (isStarted && !reason.equals(last)) {
-                progress.accept(reason);
-            }
-            last = reason;
-        }
-    }
+        String reason = Retry.unlimited(PAUSE).blockUntil(platform, () -> reportedRound(deadline),
+ outcome -> outcome.isEmpty() || (isStarted ? deadline : refusal).isExpired() || system.getWhenTerminated().toCompletableFuture().isDone());
+if (reason.isEmpty()) {
+return Done.getInstance();
+}
+throw new IllegalStateException(isStarted
+ ? "Nodes " + leaving + " are still retiring, and must keep running. " + reason + " Run \"nodes retire\" again, or end it with --cancel."
+ : "Refused, and nothing has changed: " + reason);
+}
 
-    private void ping(List<String> addresses) {
+private String reportedRound(Deadline deadline) {
+String reason;
+try {
+reason = round(deadline);
+} catch (CompletionException e) {
+reason = "A node stopped replying.";
+}
+if (isStarted && !reason.isEmpty() && !reason.equals(lastReason) && !deadline.isExpired()) {
+progress.accept(reason);
+}
+lastReason = reason;
+return reason;
+}
+
+private Census census(Collection<String> addresses, CensusScope scope) {
+return platform.join(admin.census().take(addresses, scope, timeout));
+}
+
+private static List<String> addressesOf(List<NodeHealth> nodes) {
+return nodes.stream().map(node -> node.record().address()).toList();
+}
+
+private void ping(List<String> addresses) {
         reports = platform.join(client.reports(addresses, timeout));
         known = known.merge(RegistryClient.merged(reports));
     }
 
     private void requireKnownNodes() {
-        if (reports.keySet().stream().noneMatch(this::usesFifthVersion)) {
+        if (versionsOf(reports.keySet()).noneMatch(version -> version >= ProtocolVersion.FIFTH)) {
             throw new IllegalStateException(
                     "No node replied that uses protocol version 5. Check the contact points, or run \"upgrade\".");
         }
@@ -147,12 +156,11 @@ public final class NodeRetirement {
         }
     }
 
-    private boolean usesFifthVersion(String address) {
-        return platform.join(admin.version(address, timeout)
-                .handle((version, failure) -> failure == null && version.orElse(0) >= ProtocolVersion.FIFTH));
-    }
+    private Stream<Integer> versionsOf(Collection<String> addresses) {
+return census(addresses, CensusScope.NODES).nodes().values().stream().map(NodeCensus::version);
+}
 
-    /** Returns the reason why the nodes cannot be stopped yet; empty if they can. */
+/** Returns the reason why the nodes cannot be stopped yet; empty if they can. */
     private String round(Deadline deadline) {
         List<NodeHealth> nodes = nodes();
         Map<NodeId, List<ReplicaSummary>> replicas = new TreeMap<>();
@@ -163,9 +171,8 @@ public final class NodeRetirement {
         if (plan.activity().state() == State.STOPPED) {
             return plan.activity().reason();
         } else if (!isStarted
-                && !responsive(nodes).stream()
-                        .allMatch(node -> usesFifthVersion(node.record().address()))) {
-            return "Not all nodes use protocol version 5. Run \"upgrade\".";
+                && versionsOf(addressesOf(responsive(nodes))).anyMatch(version -> version < ProtocolVersion.FIFTH)) {
+return "Not all nodes use protocol version 5. Run \"upgrade\".";
         }
         Optional<String> unmovable = responsive(nodes).stream()
                 .filter(node -> leaving.contains(node.id()))
@@ -191,35 +198,18 @@ public final class NodeRetirement {
         return isCoordinatorMoving() ? "Automatic balancing is moving replicas." : move(plan, deadline);
     }
 
-    /** A node can neither move nor delete the data of a group that it does not run. The group of a cancelled split needs neither. */
     private Optional<String> unmovableData(NodeHealth node, Map<NodeId, List<ReplicaSummary>> replicas) {
         Set<GroupId> own = new HashSet<>();
         Set<GroupId> elsewhere = new TreeSet<>();
         replicas.forEach((host, summaries) ->
                 summaries.forEach(replica -> (host.equals(node.id()) ? own : elsewhere).add(replica.group())));
         elsewhere.removeAll(own);
-        List<GroupId> named =
-                elsewhere.stream().limit(ListStoredGroups.MAX_GROUPS).toList();
-        Groups stored = platform.join(admin.storedGroups(node.record().address(), named, true, timeout));
-        List<GroupId> names = stored.groups().stream()
-                .filter(group -> elsewhere.contains(group) || !own.contains(SliceOwners.firstGroupOf(group)))
-                .map(SliceOwners::firstGroupOf)
-                .distinct()
-                .toList();
-        if (names.isEmpty() && stored.more()) {
-            return Optional.of(
-                    "The journal plugin of node " + node.id() + " cannot list its groups, so it may have data that no"
-                            + " node runs. Check that the nodes run every entity type and actor that you still need. Then stop the node,"
-                            + " and run \"nodes retire\" again. To keep all replicas running, move its groups with \"members replace\" first.");
-        }
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "Node " + node.id() + " has data of " + names + ", which it does not run. Start it with a"
-                                + " release that has them or, if the application no longer needs them, run \"retire\" for each.");
-    }
+        String address = node.record().address();
+CensusScope scope = CensusScope.ALL.naming(elsewhere).withKnownVersion(ProtocolVersion.FIFTH);
+return NodeRetirementRules.unmovableData(node.id(), census(List.of(address), scope).node(address), own, elsewhere);
+}
 
-    private List<NodeHealth> nodes() {
+private List<NodeHealth> nodes() {
         ping(known.current().map(NodeRecord::address).toList());
         return known.current()
                 .map(node -> {
@@ -287,24 +277,23 @@ public final class NodeRetirement {
 
     /** A node that may still have data of entities is not disposed, so that erasures wait for it. */
     private String finish(List<NodeHealth> nodes) {
-        Set<NodeId> emptied = new HashSet<>();
-        boolean isDeleting = false;
-        for (NodeHealth node : responsive(nodes)) {
-            NodeReplicas replicas = platform.join(admin.node(node.record().address(), timeout));
-            List<GroupStatus> groups =
-                    replicas.statuses().stream().map(ReplicaStatus::group).toList();
-            if (groups.stream().anyMatch(this::mayNeedLeavingNodes)) {
-                return "The last membership change is not committed yet.";
-            } else if (replicas.unresponsive().isEmpty()
-                    && groups.stream().noneMatch(NodeRetirement::mayHaveEntities)) {
-                emptied.add(node.id());
-            } else {
-                isDeleting |= leaving.contains(node.id());
-            }
-        }
-        deletionDeadline = deletionDeadline.or(() -> Optional.of(Deadline.in(system, DELETION_TIMEOUT)));
+        Census census = census(addressesOf(responsive(nodes)), CensusScope.STARTED);
+Optional<String> need = NodeRetirementRules.remainingNeed(census, leaving);
+if (need.isPresent()) {
+return need.get();
+}
+Set<NodeId> emptied = new HashSet<>();
+boolean isDeleting = false;
+for (NodeHealth node : responsive(nodes)) {
+NodeCensus found = census.node(node.record().address());
+isDeleting |= leaving.contains(node.id()) && NodeRetirementRules.isDeleting(found);
+if (!NodeRetirementRules.mayHaveEntities(found)) {
+emptied.add(node.id());
+}
+}
+deletionDeadline = deletionDeadline.or(() -> Optional.of(Deadline.in(system, DELETION_TIMEOUT)));
         if (isDeleting && !deletionDeadline.orElseThrow().isExpired()) {
-            return "Waiting for " + leaving + " to delete their entities.";
+            return "Waiting for " + leaving + " to delete their data.";
         }
         changeLeaving(node -> emptied.contains(node.id()) ? node.disposed() : node.next(true));
         known = known.withInitialMembersReplaced(
@@ -324,14 +313,4 @@ public final class NodeRetirement {
         return failure.orElse("");
     }
 
-    private boolean mayNeedLeavingNodes(GroupStatus replica) {
-        return replica.role() == GroupStatus.Role.LEADER
-                && (replica.configurationIndex() > replica.commitIndex()
-                        || leaving.contains(replica.node())
-                        || leaving.stream().anyMatch(replica.configuration()::isMember));
     }
-
-    private static boolean mayHaveEntities(GroupStatus replica) {
-        return SliceOwners.typeOf(replica.group().value()).isPresent() && !ErasureQuery.hasNoData(replica);
-    }
-}

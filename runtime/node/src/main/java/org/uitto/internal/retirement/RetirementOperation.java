@@ -5,29 +5,31 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.pattern.Patterns;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.census.Census;
+import org.uitto.internal.census.CensusScope;
+import org.uitto.internal.census.CensusTaker;
+import org.uitto.internal.census.NodeCensus;
+import org.uitto.internal.census.Retry;
+import org.uitto.internal.census.Uncertainty;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.retirement.RetirementMessage.Report;
 import org.uitto.internal.retirement.RetirementMessage.Retire;
 import org.uitto.internal.retirement.RetirementMessage.Step;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.node.GroupDirectory.Groups;
-import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.Retirement;
 import org.uitto.replicated.internal.messaging.MessageCommand.ForgetPeer;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
@@ -46,13 +48,9 @@ public record RetirementOperation(
         Function<GroupId, ActorRef<Object>> proxies,
         GroupId name,
         Duration timeout) {
-    private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final int MAX_RETRIES = 20;
+    private static final Retry WHILE_STARTING = new Retry(Duration.ofMillis(100), Duration.ofSeconds(2));
 
-    /** The addresses of all nodes, and the groups that they run. */
-    private record Cluster(Set<String> nodes, Set<GroupId> groups) {}
-
-    public RetirementOperation {
+public RetirementOperation {
         if (!SliceOwners.firstGroupOf(name).equals(name)) {
             throw new IllegalArgumentException(
                     name + " is only one group of an entity type. To retire the whole type, name "
@@ -65,7 +63,7 @@ public record RetirementOperation(
         return survey().thenCompose(this::plan);
     }
 
-    private CompletionStage<Retirement> plan(Cluster cluster) {
+    private CompletionStage<Retirement> plan(Census cluster) {
         return inNodes(cluster, Step.LIST)
                 .thenCompose(stored -> inGroups(cluster, false).thenApply(waiting -> new Retirement(stored, waiting)));
     }
@@ -87,84 +85,51 @@ public record RetirementOperation(
     }
 
     /** Repeats if there are new groups afterwards, because a split copies the peers of its parent. */
-    private CompletionStage<Map<String, Integer>> forget(Cluster cluster, Map<String, Integer> discarded) {
+    private CompletionStage<Map<String, Integer>> forget(Census cluster, Map<String, Integer> discarded) {
         return inGroups(cluster, true).thenCompose(counts -> {
             counts.forEach((group, count) -> discarded.merge(group, count, Integer::sum));
-            return survey().thenCompose(after -> cluster.groups().containsAll(after.groups())
+            return survey().thenCompose(after -> cluster.started().containsAll(after.started())
                     ? completedFuture(discarded)
                     : forget(after, discarded));
         });
     }
 
-    private CompletionStage<Cluster> survey() {
-        return registry.possibleHolders(timeout).thenCompose(nodes -> survey(new TreeSet<>(nodes)));
-    }
+    /** Takes a census of all nodes, and fails unless it permits the retirement. */
+private CompletionStage<Census> survey() {
+CensusTaker taker = search.adminClient().census();
+return registry.possibleHolders(timeout)
+ .thenCompose(nodes -> WHILE_STARTING.until(system,
+   () -> taker.take(nodes, Census::currentMemberAddresses, CensusScope.STARTED, timeout),
+   census -> census.responsive().stream().noneMatch(NodeCensus::isStarting)))
+ .thenApply(census -> {
+   refusal(census, name).ifPresent(reason -> { throw new IllegalStateException(reason); });
+   census.nodes().forEach((address, node) -> node.started().forEach(group -> search.contacts().apply(group).learn(List.of(address))));
+   return census;
+ });
+}
 
-    /** Starts again if a leader names further nodes. */
-    private CompletionStage<Cluster> survey(Set<String> nodes) {
-        return StageResults.byKey(nodes, node -> groupsOf(node, MAX_RETRIES)).thenCompose(hosted -> {
-            Set<GroupId> groups = new TreeSet<>();
-            hosted.values().forEach(groups::addAll);
-            hosted.forEach((node, own) ->
-                    own.forEach(group -> search.contacts().apply(group).learn(List.of(node))));
-            return StageResults.byKey(groups, this::membersOf).thenCompose(members -> {
-                Set<String> all = new TreeSet<>(nodes);
-                members.values().forEach(all::addAll);
-                return all.equals(nodes) ? completedFuture(new Cluster(nodes, groups)) : survey(all);
-            });
-        });
-    }
+/** Returns why {@code name} cannot be retired now. Every node must be able to delete it, and every group to forget it. */
+static Optional<String> refusal(Census census, GroupId name) {
+return census.nodes().values().stream().flatMap(node -> refusal(node, name).stream()).findFirst()
+ .or(() -> census.started().stream().filter(group -> census.leaderOf(group).isEmpty()).findFirst()
+   .map(group -> "Group " + group + " has no leader, and may have messages for " + name + ". See \"status\"."));
+}
 
-    /** A node that hosts no group reads its protocol version only when it is first asked, and reports 0 meanwhile. */
-    private CompletionStage<List<GroupId>> groupsOf(String node, int retriesLeft) {
-        return search.adminClient()
-                .directory(node, timeout)
-                .exceptionally(failure -> {
-                    throw new IllegalStateException("The node at " + node + " does not respond, and may host " + name
-                            + " or have its data. Start it or, if it is gone permanently, run \"nodes forget\".");
-                })
-                .thenCompose(directory -> {
-                    if (retriesLeft > 0
-                            && directory.groups().isEmpty()
-                            && directory.version().orElse(ProtocolVersion.FIRST) == 0) {
-                        return CompletionStageConverter.of(
-                                system, Patterns.after(PAUSE, system, () -> groupsOf(node, retriesLeft - 1)));
-                    }
-                    requireRetirable(node, directory);
-                    return completedFuture(directory.groups());
-                });
-    }
+private static Optional<String> refusal(NodeCensus node, GroupId name) {
+if (!node.isResponsive()) {
+ return Optional.of(Uncertainty.NODE_UNRESPONSIVE.describe(node.address()) + ", and may host " + name + " or have its data. Start it or, if it is gone permanently, run \"nodes forget\".");
+} else if (node.started().stream().map(SliceOwners::firstGroupOf).anyMatch(name::equals)) {
+ return Optional.of("The node at " + node.address() + " still hosts " + name + ". First deploy a release without it to all nodes.");
+} else if (node.isStarting()) {
+ return Optional.of(Uncertainty.NODE_STARTING.describe(node.address()) + ". Retry.");
+} else if (node.version() < ProtocolVersion.FIFTH) {
+ return Optional.of("Retiring needs protocol version 5, which the node at " + node.address() + " does not use. Update all nodes, then run \"upgrade\"; see docs/operate/upgrade.md.");
+}
+return Optional.empty();
+}
 
-    private void requireRetirable(String node, Groups directory) {
-        int version = directory.version().orElse(ProtocolVersion.FIRST);
-        if (directory.groups().stream().map(SliceOwners::firstGroupOf).anyMatch(name::equals)) {
-            throw new IllegalStateException("The node at " + node + " still hosts " + name
-                    + ". First deploy a release without it to all nodes.");
-        } else if (version == 0) {
-            throw new IllegalStateException("The node at " + node + " is still starting. Retry.");
-        } else if (version < ProtocolVersion.FIFTH) {
-            throw new IllegalStateException("Retiring needs protocol version 5, which the node at " + node
-                    + " does not use. Update all nodes, then run \"upgrade\"; see docs/operate/upgrade.md.");
-        }
-    }
-
-    private CompletionStage<List<String>> membersOf(GroupId group) {
-        return search.find(group, timeout)
-                .thenApply(leader -> leader
-                        .orElseThrow(() -> new IllegalStateException("Group " + group
-                                + " has no leader, and may have messages for " + name + ". See \"status\"."))
-                        .status()
-                        .configuration()
-                        .members()
-                        .values()
-                        .stream()
-                        .flatMap(member -> member.contact().stream())
-                        .map(ReplicaAddress::withoutStart)
-                        .toList());
-    }
-
-    private CompletionStage<Map<String, List<String>>> inNodes(Cluster cluster, Step step) {
-        return StageResults.byKey(cluster.nodes(), node -> ask(node, step)).thenApply(reports -> {
+private CompletionStage<Map<String, List<String>>> inNodes(Census cluster, Step step) {
+        return StageResults.byKey(cluster.nodes().keySet(), node -> ask(node, step)).thenApply(reports -> {
             Map<String, List<String>> byNode = new TreeMap<>();
             reports.values().stream()
                     .filter(report -> !report.groups().isEmpty())
@@ -196,8 +161,8 @@ public record RetirementOperation(
                 });
     }
 
-    private CompletionStage<Map<String, Integer>> inGroups(Cluster cluster, boolean forgets) {
-        return StageResults.byKey(cluster.groups(), group -> forgets ? forgetIn(group) : ask(group, false))
+    private CompletionStage<Map<String, Integer>> inGroups(Census cluster, boolean forgets) {
+        return StageResults.byKey(cluster.started(), group -> forgets ? forgetIn(group) : ask(group, false))
                 .thenApply(counts -> {
                     Map<String, Integer> byGroup = new TreeMap<>();
                     counts.forEach((group, count) -> byGroup.put(group.value(), count));

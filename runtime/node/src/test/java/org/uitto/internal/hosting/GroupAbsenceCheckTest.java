@@ -12,39 +12,14 @@ import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.node.internal.ArteryRemoting;
 
 /** Tests what a new group learns from a node outside it. */
 class GroupAbsenceCheckTest {
-    @Test
-    void anOlderNodeCountsWithTheVersionThatItsGroupUses() {
-        try (LoopbackCluster cluster = new LoopbackCluster(
-                ConfigFactory.parseString(
-                        "uitto.raft.initial-protocol-version = 2, uitto.log.journal = pekko.persistence.journal.inmem"),
-                "a")) {
-            ActorSystem<Void> system = cluster.startNode("a");
-            Raft.get(system).start(ReplicatedActor.of("old", Counter::new));
-            LoopbackCluster.increment(system, "old", 1);
-            GroupAbsenceCheck check = new GroupAbsenceCheck(
-                    new AdminClient(system, UittoSettings.of(system), new ArteryRemoting(system)),
-                    new GroupId("new"),
-                    List::of,
-                    Duration.ZERO,
-                    System::nanoTime);
-            Groups withoutVersion = new Groups(List.of(new GroupId("old")), false);
-
-            assertEquals(
-                    2,
-                    check.versionOf(cluster.contact("a"), withoutVersion)
-                            .toCompletableFuture()
-                            .join());
-        }
-    }
-
     @Test
     void aNodeThatHasDataOfAGroupButDoesNotRunItConfirmsNoAbsence() {
         try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.empty(), "a")) {
@@ -57,10 +32,7 @@ class GroupAbsenceCheckTest {
             assertEquals(
                     List.of(ClusterVersion.PENDING, ProtocolVersion.PRESENT),
                     List.of("old", "new").stream()
-                            .map(name -> new GroupAbsenceCheck(
-                                    admin, new GroupId(name), List::of, Duration.ZERO, System::nanoTime))
-                            .map(check -> check.ask(cluster.contact("a"))
-                                    .toCompletableFuture()
+                            .map(GroupId::new).map(group -> admin.census().node(cluster.contact("a"), CensusScope.of(group), Duration.ofSeconds(30)).thenApply(node -> GroupAbsenceCheck.acceptedVersion(node, group)).toCompletableFuture()
                                     .join())
                             .toList());
         }

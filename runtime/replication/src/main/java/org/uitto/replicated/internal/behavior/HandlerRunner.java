@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
+import org.uitto.replicated.FinalStateAware;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -68,7 +69,7 @@ public final class HandlerRunner<Command, Event, State> {
         this.behavior = behavior;
         this.isolation = new StateIsolation<>(behavior, copier);
         this.storedForm = isEntity ? StoredFormAdapter.of(behavior) : null;
-        this.isDeletable = isEntity && FinalStates.isDeletable(behavior);
+        this.isDeletable = isEntity && behavior instanceof FinalStateAware;
         this.signalHandler = isolation.declared.hasSignalHandler()
                 ? Inside.withState(Inside.signalHandler(behavior), isolation::forCallback)
                 : null;
@@ -337,8 +338,9 @@ public final class HandlerRunner<Command, Event, State> {
     }
 
     /** Returns whether an entity in {@code state} is deleted. */
-    public boolean isDeleted(@Nullable State state) {
-        return state != null && isDeletable && FinalStates.isDeleted(behavior, state);
+    @SuppressWarnings("unchecked") // A behavior implements it for its own state.
+public boolean isDeleted(@Nullable State state) {
+        return state != null && isDeletable && ((FinalStateAware<State>) behavior).isDeleted(state);
     }
 
     /** Returns whether nothing looks at a state once the next event has been applied to it. */

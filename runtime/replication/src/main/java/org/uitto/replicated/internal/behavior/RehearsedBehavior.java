@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.behavior;
 
 import java.util.function.UnaryOperator;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.FinalStateAware;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -23,7 +24,7 @@ public final class RehearsedBehavior<Command, Event, State> extends DecidingBeha
      */
     public static <Command, Event, State> ReplicatedBehavior<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior, MutableStateCopier copier) {
-        boolean isEntity = FinalStates.isDeletable(behavior) || behavior instanceof PersistentBehavior;
+        boolean isEntity = behavior instanceof FinalStateAware || behavior instanceof PersistentBehavior;
         return behavior instanceof Decider
                 ? behavior
                 : new RehearsedBehavior<>(new HandlerRunner<>(behavior, copier, isEntity, true));

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -309,7 +310,7 @@ public final class Operations {
                 timeout);
         return adminClient
                 .local(hosting.listed(), timeout)
-                .thenCompose(check::of)
+                .thenCompose(check::of).thenApply(reasons -> Stream.concat(hosting.clusterNameCheck().refusals().stream(), reasons.stream()).toList())
                 .thenApply(reasons -> {
                     hasBeenReady.compareAndSet(false, reasons.isEmpty());
                     return new Readiness(reasons);

@@ -47,7 +47,7 @@ class RequestAuthorizationTest {
         BackupStatusMessage.GetReport
         EntityCommand.Count EntityCommand.Delete EntityCommand.Erase EntityCommand.ForgetImport EntityCommand.GetGroups
         EntityCommand.Import EntityCommand.ListIds
-        GroupDirectory.ListGroups ListStoredGroups
+        GetClusterName GroupDirectory.ListGroups ListStoredGroups
         LeaseCommand.Acquire LeaseCommand.Fence LeaseCommand.GetOwners LeaseCommand.Release LeaseCommand.Renew
         LeaseCommand.RenewShare
         MessageCommand.CopiesErased MessageCommand.Deliver MessageCommand.EraseCopies MessageCommand.GetPeers

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -69,12 +70,18 @@ public final class ArteryTransport implements PeerTransport {
      * @param time see {@link PeerTransport#discoveryTime()}
      * @param unconfirmed see {@link PeerTransport#unconfirmedNodes()}
      * @param isNonMember see {@link PeerTransport#isConfirmedNonMember()}
+     * @param admits see {@link PeerTransport#admits}
      */
     public record Discovery(
             List<Contact> nodes,
             Supplier<Duration> time,
             Supplier<List<String>> unconfirmed,
-            BooleanSupplier isNonMember) {
+            BooleanSupplier isNonMember, BiPredicate<PeerEnvelope, Runnable> admits) {
+/** Describes a search that admits every sender. */
+public Discovery(List<Contact> nodes, Supplier<Duration> time, Supplier<List<String>> unconfirmed, BooleanSupplier isNonMember) {
+this(nodes, time, unconfirmed, isNonMember, (envelope, redeliver) -> true);
+}
+
         /** Describes a search that lasts as long as the log is empty. */
         public Discovery(List<Contact> nodes, Supplier<Duration> time, Supplier<List<String>> unconfirmed) {
             this(nodes, time, unconfirmed, () -> false);
@@ -213,7 +220,10 @@ public final class ArteryTransport implements PeerTransport {
     }
 
     @Override
-    public void wake() {
+    public boolean admits(PeerEnvelope envelope, Runnable redeliver) { return discovery.admits().test(envelope, redeliver); }
+
+@Override
+public void wake() {
         hub.tell(new Wakes(group));
     }
 

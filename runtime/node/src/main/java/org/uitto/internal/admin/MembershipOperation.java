@@ -122,8 +122,7 @@ public final class MembershipOperation {
         hasCheckedNewMembers = true;
         return new NewMemberCheck(
                         adminClient,
-                        group,
-                        newMemberCheckTimeout(),
+                        group, leader.contact(), newMemberCheckTimeout(),
                         system.dispatchers().lookup(DispatcherSelector.blocking()))
                 .findProblem(change, current)
                 .thenCompose(problem -> problem.isPresent()

@@ -1,5 +1,8 @@
 package org.uitto.internal.admin;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,21 +13,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import org.uitto.internal.census.CensusTaker;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.node.Contact;
+import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
- * Checks, before a membership change, that the addresses of the new members do not belong to other nodes. An address
+ * Checks, before a membership change, that the addresses of the new members do not belong to other nodes or clusters. An address
  * that does not reply passes, because its node may not have started yet.
  *
+ * @param leader the address of the group's leader
  * @param resolver runs DNS look-ups, which block
  */
-record NewMemberCheck(AdminClient adminClient, GroupId group, Duration timeout, Executor resolver) {
+record NewMemberCheck(AdminClient adminClient, GroupId group, String leader, Duration timeout, Executor resolver) {
 
     /** Returns why {@code change} must be a mistake, as text for an operator; empty if no problem was found. */
     CompletionStage<Optional<String>> findProblem(MembershipChange change, Configuration current) {
@@ -34,7 +40,7 @@ record NewMemberCheck(AdminClient adminClient, GroupId group, Duration timeout, 
         Map<NodeId, CompletableFuture<Optional<String>>> problems = new LinkedHashMap<>();
         named.forEach((node, member) -> member.contact()
                 .ifPresent(contact ->
-                        problems.put(node, findProblem(node, contact, others).toCompletableFuture())));
+                        problems.put(node, findProblem(node, contact, others).thenCombine(otherCluster(node, contact, current), (one, other) -> one.or(() -> other)).toCompletableFuture())));
         return CompletableFuture.allOf(problems.values().toArray(CompletableFuture[]::new))
                 .thenApply(done -> problems.values().stream()
                         .flatMap(problem -> problem.join().stream())
@@ -53,7 +59,19 @@ record NewMemberCheck(AdminClient adminClient, GroupId group, Duration timeout, 
                                         + ", so " + node + " cannot use it. Specify the address of " + node + ".")));
     }
 
-    /** Returns the id of the node at {@code contact}, as reported by this group or any other. */
+    /** Compares with the leader, because a client need not have the setting. */
+private CompletionStage<Optional<String>> otherCluster(NodeId node, String contact, Configuration current) {
+if (current.isMember(node)) {
+return completedFuture(Optional.empty());
+}
+CensusTaker census = adminClient.census();
+return census.clusterName(contact, timeout).thenCombine(census.clusterName(ReplicaAddress.withoutStart(leader), timeout),
+ (theirs, ours) -> theirs.filter(name -> !name.equals(ours.orElse(name)))
+   .map(name -> "The node at " + contact + " has uitto.cluster = \"" + name + "\", but this cluster is \"" + ours.orElseThrow() + "\". Check the address, or correct the setting on node " + node + "."))
+ .exceptionally(noReply -> Optional.empty());
+}
+
+/** Returns the id of the node at {@code contact}, as reported by this group or any other. */
     private CompletionStage<Optional<NodeId>> nodeAt(String contact) {
         CompletableFuture<Optional<NodeId>> here = node(adminClient.status(group, contact, false, timeout));
         CompletableFuture<Optional<NodeId>> elsewhere = node(adminClient

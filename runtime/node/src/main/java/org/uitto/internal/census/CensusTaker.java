@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -51,7 +52,21 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
                         scope.readsJournals() ? askJournals(census, scope, timeout) : completedFuture(census));
     }
 
-    /** A node that has started no group reads its version only when it is first asked. The request to its journal depends on that version. */
+    /** Returns a node's setting {@code uitto.cluster}; empty if its release does not report it. Fails without a reply. */
+public CompletionStage<Optional<String>> clusterName(String address, Duration timeout) {
+return directory(address, CensusScope.ALL, timeout)
+ .thenCompose(directory -> directory.version().orElse(0) >= ProtocolVersion.SIXTH || directory.groups().isEmpty()
+  ? completedFuture(directory.version().orElse(0))
+  : requests.status(directory.groups().get(0), address, false, timeout).thenApply(status -> status.group().version()))
+ .thenCompose(supported -> clusterName(address, supported, timeout));
+}
+
+/** Like {@link #clusterName(String, Duration)}, for a node that has declared the version that it supports. */
+public CompletionStage<Optional<String>> clusterName(String address, int supportedVersion, Duration timeout) {
+return supportedVersion < ProtocolVersion.SIXTH ? completedFuture(Optional.empty()) : requests.clusterName(address, timeout).thenApply(Optional::of);
+}
+
+/** A node that has started no group reads its version only when it is first asked. The request to its journal depends on that version. */
     private CompletionStage<Groups> directory(String address, CensusScope scope, Duration timeout) {
         Predicate<Groups> isFinal = directory -> !scope.readsJournals()
                 || !directory.groups().isEmpty()

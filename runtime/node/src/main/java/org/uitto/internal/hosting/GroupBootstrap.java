@@ -25,13 +25,15 @@ final class GroupBootstrap {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
     private final AdminClient admin;
+private final ClusterNameCheck names;
     private final long startedAtNanos;
 
-    GroupBootstrap(NodeEnvironment environment, AdminClient admin) {
+    GroupBootstrap(NodeEnvironment environment, AdminClient admin, ClusterNameCheck names) {
         this.environment = environment;
         this.system = environment.system();
         this.settings = environment.settings();
         this.admin = admin;
+this.names = names;
         this.startedAtNanos = environment.nanoTime();
     }
 
@@ -120,7 +122,7 @@ final class GroupBootstrap {
                 () -> environment.registry().isLoaded() && !isOutdated(actor, bootstrap)
                         ? absence.unconfirmed()
                         : List.of(settings.self().orElseThrow().toString()),
-                nonMember::isConfirmed);
+                nonMember::isConfirmed, names::admits);
     }
 
     private List<Contact> nodesOutside(Configuration bootstrap) {

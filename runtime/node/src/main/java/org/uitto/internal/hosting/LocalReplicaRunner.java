@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.GetClusterName;
 import org.uitto.internal.admin.ListStoredGroups;
 import org.uitto.internal.logging.RoleChange;
 import org.uitto.internal.retirement.RetirementMessage;
@@ -48,6 +49,7 @@ public final class LocalReplicaRunner {
     private final HostedGroups hosted;
     private final ReplicaSupervisor supervisor;
     private final EventSources events;
+private final ClusterNameCheck names;
     private final Optional<ReplicaFactory> factory;
     private final Optional<NodeServices> services;
     private final Optional<RetirementAgent> retirement;
@@ -65,8 +67,10 @@ public final class LocalReplicaRunner {
         this.supervisor = new ReplicaSupervisor(environment, hosted, this::start);
         this.events = new EventSources(environment, hosted, proxies::contactsOf);
         Optional<NodeId> node = environment.settings().node();
-        this.factory =
-                node.map(self -> new ReplicaFactory(environment, admin, hosted, supervisor, events, proxies, listener));
+        this.names = new ClusterNameCheck(environment, admin.census());
+node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
+this.factory =
+                node.map(self -> new ReplicaFactory(environment, admin, names, hosted, supervisor, events, proxies, listener));
         this.services = node.map(self -> new NodeServices(environment, hosted, events, this::whileStopped));
         this.retirement = factory.map(replicas -> new RetirementAgent(environment, replicas::prepareData));
         retirement.ifPresent(agent -> environment.spawnService(agent.behavior(), RetirementMessage.ACTOR));
@@ -106,7 +110,9 @@ public final class LocalReplicaRunner {
         return Optional.ofNullable(byPersistenceId.get(persistenceId));
     }
 
-    private void onClientWaiting(ActorPath raft) {
+    public ClusterNameCheck clusterNameCheck() { return names; }
+
+private void onClientWaiting(ActorPath raft) {
         factory.orElseThrow().onClientWaiting(raft);
     }
 

@@ -80,7 +80,7 @@ final class ReplicaFactory {
 
     ReplicaFactory(
             NodeEnvironment environment,
-            AdminClient admin,
+            AdminClient admin, ClusterNameCheck names,
             HostedGroups hosted,
             ReplicaSupervisor supervisor,
             EventSources events,
@@ -93,7 +93,7 @@ final class ReplicaFactory {
         this.hosted = hosted;
         this.supervisor = supervisor;
         this.events = events;
-        this.bootstraps = new GroupBootstrap(environment, admin);
+        this.bootstraps = new GroupBootstrap(environment, admin, names);
         this.proxies = proxies;
         this.listener = listener;
         this.hub =

@@ -215,7 +215,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
             boolean isTrusted =
                     members.containsValue(address) || settings.contacts().contains(address);
             client.ping(address, registry.fingerprint(), RegistryClient.TIMEOUT)
-                    .thenAcceptAsync(reply -> onReply(address, isTrusted, reply), actor);
+                    .thenAccept(reply -> hosting.clusterNameCheck().ifAdmitted(address, () -> actor.execute(() -> onReply(address, isTrusted, reply))));
         }
     }
 

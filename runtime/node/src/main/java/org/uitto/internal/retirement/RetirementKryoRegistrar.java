@@ -6,6 +6,7 @@ import static org.uitto.format.internal.WireFormat.TEXT;
 import static org.uitto.format.internal.WireFormat.fields;
 
 import org.uitto.format.internal.WireFormat;
+import org.uitto.internal.admin.GetClusterName;
 import org.uitto.internal.admin.ListStoredGroups;
 import org.uitto.internal.retirement.RetirementMessage.Report;
 import org.uitto.internal.retirement.RetirementMessage.Retire;
@@ -13,7 +14,7 @@ import org.uitto.internal.retirement.RetirementMessage.Step;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 
-/** Serializers of {@link RetirementMessage} and {@link ListStoredGroups}; named in {@code uitto.kryo.registrars}. */
+/** Serializers of {@link RetirementMessage}  and of the requests of a census; named in {@code uitto.kryo.registrars}. */
 public final class RetirementKryoRegistrar implements KryoRegistrar {
     @Override
     public void register(KryoRegistrations registrations) {
@@ -27,8 +28,8 @@ public final class RetirementKryoRegistrar implements KryoRegistrar {
                         WireFormat.ref(registrations.actorRefs())));
         registrations.register(
                 Report.class, 693, fields(Report.class, NODE, GROUP.list(registrations.limits(), 1), TEXT.optional()));
-        registrations.register(
-                ListStoredGroups.class,
+        registrations.register(GetClusterName.class, 697, fields(GetClusterName.class, WireFormat.ref(registrations.actorRefs())));
+registrations.register(ListStoredGroups.class,
                 696,
                 fields(
                         ListStoredGroups.class,

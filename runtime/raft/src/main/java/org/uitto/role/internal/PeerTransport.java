@@ -67,7 +67,14 @@ public interface PeerTransport {
         return false;
     }
 
-    /** Ends {@link #quiesce}. */
+    /**
+     * Returns whether a replica with an empty log may handle {@code envelope}, which may come from another cluster.
+     *
+     * @param redeliver runs on any thread if the result was false only because the sender had to be asked first
+     */
+default boolean admits(PeerEnvelope envelope, Runnable redeliver) { return true; }
+
+/** Ends {@link #quiesce}. */
     void wake();
 
     /** Sends {@code envelope} to {@code to}'s actor of the same group. */

@@ -269,9 +269,11 @@ public final class Operations {
      * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<NodeStatus> statuses(String contact, Duration timeout) {
-        return census().node(contact, CensusScope.STARTED, timeout).thenCompose(node -> node.isResponsive()
- ? completedFuture(new NodeStatus(node.statuses(), node.unresponsiveGroups()))
- : failedFuture(new AskTimeoutException(node.others().reason().describe(contact) + " within " + Durations.format(timeout))));
+        return census().node(contact, CensusScope.STARTED, timeout)
+                .thenCompose(node -> node.isResponsive()
+                        ? completedFuture(new NodeStatus(node.statuses(), node.unresponsiveGroups()))
+                        : failedFuture(new AskTimeoutException(
+                                node.others().reason().describe(contact) + " within " + Durations.format(timeout))));
     }
 
     /**
@@ -310,7 +312,9 @@ public final class Operations {
                 timeout);
         return adminClient
                 .local(hosting.listed(), timeout)
-                .thenCompose(check::of).thenApply(reasons -> Stream.concat(hosting.clusterNameCheck().refusals().stream(), reasons.stream()).toList())
+                .thenCompose(check::of)
+                .thenApply(reasons -> Stream.concat(hosting.clusterNameCheck().refusals().stream(), reasons.stream())
+                        .toList())
                 .thenApply(reasons -> {
                     hasBeenReady.compareAndSet(false, reasons.isEmpty());
                     return new Readiness(reasons);
@@ -424,8 +428,10 @@ public final class Operations {
      *
      * @hidden
      */
-@InternalApi
-public CensusTaker census() { return adminClient.census(); }
+    @InternalApi
+    public CensusTaker census() {
+        return adminClient.census();
+    }
 
     /**
      * Returns this system's logins as an operator. Not for users.

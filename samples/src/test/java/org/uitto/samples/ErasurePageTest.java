@@ -94,7 +94,14 @@ class ErasurePageTest {
             assertRuns(node, 1, "\"not-erased\"", "erase", "Customer", "ben", "--json");
             assertTrue(isInAnyFile("Private"));
 
-            assertRuns(node, 0, "erased from the disks of all members", "erase", "Customer", "ben", "--yes");
+            assertRuns(
+                    node,
+                    0,
+                    "Customer \"ben\" is erased from the disks of all members. Backups may still contain it.",
+                    "erase",
+                    "Customer",
+                    "ben",
+                    "--yes");
             assertFalse(isInAnyFile("Private"));
             assertTrue(isInAnyFile("Hidden"));
 

@@ -9,5 +9,5 @@ import org.uitto.replicated.FinalStateAware;
 public interface Deletable<State> extends FinalStateAware<State> {
     /** Returns whether an entity in {@code state} is deleted. Must be a pure function, like an event handler. */
     @Override
-boolean isDeleted(State state);
+    boolean isDeleted(State state);
 }

@@ -188,21 +188,22 @@ public final class EntityErasure {
     public CompletionStage<ErasureStatus> awaitCompletion(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
         return poll(
-                        typeKey,
-                        Optional.of(entityId),
-                        timeout,
-                        status -> status.outstanding().isEmpty());
+                typeKey,
+                Optional.of(entityId),
+                timeout,
+                status -> status.outstanding().isEmpty());
     }
 
     /** Repeats a query until its result is final, and also after a failure, such as during an election. */
-    private CompletionStage<ErasureStatus> poll(EntityTypeKey<?> typeKey, Optional<String> entityId, Duration timeout, Predicate<ErasureStatus> isFinal) {
-Deadline deadline = Deadline.in(system, timeout);
-// A later query would report members as outstanding only because it could not wait.
-Retry retry = new Retry(POLL_INTERVAL, timeout.minus(POLL_INTERVAL).minus(MEMBER_TIMEOUT));
-return retry.until(system, () -> query(typeKey, entityId, deadline.remaining()), isFinal);
-}
+    private CompletionStage<ErasureStatus> poll(
+            EntityTypeKey<?> typeKey, Optional<String> entityId, Duration timeout, Predicate<ErasureStatus> isFinal) {
+        Deadline deadline = Deadline.in(system, timeout);
+        // A later query would report members as outstanding only because it could not wait.
+        Retry retry = new Retry(POLL_INTERVAL, timeout.minus(POLL_INTERVAL).minus(MEMBER_TIMEOUT));
+        return retry.until(system, () -> query(typeKey, entityId, deadline.remaining()), isFinal);
+    }
 
-/** Returns the names of the groups that own or have owned the entity, oldest first, or of all groups of the type. */
+    /** Returns the names of the groups that own or have owned the entity, oldest first, or of all groups of the type. */
     private static List<String> groupsIn(GroupLayout layout, EntityTypeKey<?> typeKey, Optional<String> entityId) {
         Optional<Integer> slice = entityId.map(typeKey::sliceOf);
         return layout.everOwned(slice.orElse(0), slice.orElse(EntityTypeKey.SLICES - 1)).stream()

@@ -46,16 +46,27 @@ class JoiningTest {
     }
 
     private static MembershipOutcome addVoter(BackedUpCluster cluster, String node, Duration wait) {
-        return join(cluster.operations("a").changeMembers(COUNTER, MembershipChange.NONE.adding(new NodeId(node), Member.at(cluster.nodes.contact(node))), wait));
+        return join(cluster.operations("a")
+                .changeMembers(
+                        COUNTER,
+                        MembershipChange.NONE.adding(new NodeId(node), Member.at(cluster.nodes.contact(node))),
+                        wait));
     }
 
     private static void awaitRefusal(BackedUpCluster cluster, String node) {
-        waitAtMost(TIMEOUT).until(() -> join(cluster.operations(node).readiness(Duration.ofSeconds(1))).reasons().toString(),
-            reasons -> reasons.contains("its own uitto.cluster is \"other\""));
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> join(cluster.operations(node).readiness(Duration.ofSeconds(1)))
+                                .reasons()
+                                .toString(),
+                        reasons -> reasons.contains("its own uitto.cluster is \"other\""));
     }
 
     private static GroupCopy copyOn(BackedUpCluster cluster, String node) {
-        return join(cluster.operations(node).census().node(cluster.nodes.contact(node), CensusScope.ALL, Duration.ofSeconds(3))).copyOf(new GroupId(COUNTER));
+        return join(cluster.operations(node)
+                        .census()
+                        .node(cluster.nodes.contact(node), CensusScope.ALL, Duration.ofSeconds(3)))
+                .copyOf(new GroupId(COUNTER));
     }
 
     private static boolean isKnown(BackedUpCluster cluster, String node) {
@@ -86,12 +97,18 @@ class JoiningTest {
             for (int round = 1; round <= 2; round++) { // Before the bootstrap, and after the loss of its disk.
                 start(cluster.nodes, "c", "wrong" + round, "uitto.cluster = other");
                 awaitRefusal(cluster, "c");
-                waitAtMost(TIMEOUT).during(Duration.ofSeconds(3)).until(() -> !copyOn(cluster, "c").hasData());
+                waitAtMost(TIMEOUT)
+                        .during(Duration.ofSeconds(3))
+                        .until(() -> !copyOn(cluster, "c").hasData());
                 cluster.nodes.stop("c");
 
                 start(cluster.nodes, "c", "right" + round, "");
                 assertEquals(round, cluster.add("c", COUNTER, 1));
-                waitAtMost(TIMEOUT).until(() -> join(cluster.operations("c").readiness(Duration.ofSeconds(3))).reasons(), List::isEmpty);
+                waitAtMost(TIMEOUT)
+                        .until(
+                                () -> join(cluster.operations("c").readiness(Duration.ofSeconds(3)))
+                                        .reasons(),
+                                List::isEmpty);
                 cluster.nodes.stop("c");
             }
         }
@@ -109,14 +126,21 @@ class JoiningTest {
             start(cluster.nodes, "a", "restored", restoring);
             for (String node : List.of("b", "c")) {
                 start(cluster.nodes, node, node, "");
-                assertEquals(MembershipOutcome.Result.DONE, addVoter(cluster, node, TIMEOUT).result());
+                assertEquals(
+                        MembershipOutcome.Result.DONE,
+                        addVoter(cluster, node, TIMEOUT).result());
             }
             assertEquals(105, cluster.add("b", COUNTER, 100));
             cluster.nodes.stop("a");
 
-            String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", restoring)).toString();
+            String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", restoring))
+                    .toString();
             cluster.nodes.stop("a");
-            start(cluster.nodes, "a", "empty", restoring + "uitto.contact-points = [\"" + cluster.nodes.contact("b") + "\"]");
+            start(
+                    cluster.nodes,
+                    "a",
+                    "empty",
+                    restoring + "uitto.contact-points = [\"" + cluster.nodes.contact("b") + "\"]");
 
             assertTrue(refusal.contains("restore-from") && refusal.contains("uitto.contact-points"), refusal);
             assertEquals(106, cluster.add("a", COUNTER, 1));
@@ -133,10 +157,16 @@ class JoiningTest {
             start(cluster.nodes.withJoining("b"), "a", "first", BackedUpCluster.to(folder.resolve("backups")));
             start(cluster.nodes, "b", "b", "");
             cluster.add("a", COUNTER, 5);
-            assertEquals(MembershipOutcome.Result.DONE, addVoter(cluster, "b", TIMEOUT).result());
+            assertEquals(
+                    MembershipOutcome.Result.DONE,
+                    addVoter(cluster, "b", TIMEOUT).result());
             waitAtMost(TIMEOUT).until(() -> isKnown(cluster, "b"));
             join(cluster.operations("a").changeMembers(COUNTER, MembershipChange.NONE.removing(b), TIMEOUT));
-            waitAtMost(TIMEOUT).until(() -> copyOn(cluster, "b").status().filter(status -> !status.group().configuration().isMember(b)).isPresent());
+            waitAtMost(TIMEOUT)
+                    .until(() -> copyOn(cluster, "b")
+                            .status()
+                            .filter(status -> !status.group().configuration().isMember(b))
+                            .isPresent());
             if (isRetired) {
                 join(cluster.operations("a").retireNodes(Set.of(b), Duration.ofSeconds(10), TIMEOUT, line -> {}));
             }
@@ -148,7 +178,9 @@ class JoiningTest {
             start(cluster.nodes, "b", "b", "");
 
             waitAtMost(TIMEOUT).until(() -> isKnown(cluster, "b"));
-            assertEquals(MembershipOutcome.Result.DONE, addVoter(cluster, "b", TIMEOUT).result());
+            assertEquals(
+                    MembershipOutcome.Result.DONE,
+                    addVoter(cluster, "b", TIMEOUT).result());
             assertEquals(6, cluster.add("b", COUNTER, 1));
         }
     }

@@ -34,7 +34,7 @@ import org.uitto.role.GroupStatus;
  * programs that react to nodes joining and leaving. Thread-safe.
  */
 public final class Balancing {
-private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final ActorSystem<?> system;
     private final Access access;
@@ -105,14 +105,15 @@ private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private BalancePlan computePlan(BalanceGoal goal, Set<NodeId> formerMembers, Duration timeout) {
         Platform platform = Platform.of(system);
-Census census = new Retry(RETRY_INTERVAL, timeout).blockUntil(platform, () -> platform.join(census(goal, timeout)), found -> haveStarted(found, goal));
-SortedMap<String, List<GroupStatus>> replies = new TreeMap<>();
-Set<GroupId> unresponsive = new TreeSet<>();
-for (NodeCensus node : census.responsive()) {
-replies.put(node.address(), node.replicas());
-unresponsive.addAll(node.unresponsiveGroups());
-}
-Optional<NodesStatus> nodes = platform.join(access.nodes(replies.keySet(), timeout));
+        Census census = new Retry(RETRY_INTERVAL, timeout)
+                .blockUntil(platform, () -> platform.join(census(goal, timeout)), found -> haveStarted(found, goal));
+        SortedMap<String, List<GroupStatus>> replies = new TreeMap<>();
+        Set<GroupId> unresponsive = new TreeSet<>();
+        for (NodeCensus node : census.responsive()) {
+            replies.put(node.address(), node.replicas());
+            unresponsive.addAll(node.unresponsiveGroups());
+        }
+        Optional<NodesStatus> nodes = platform.join(access.nodes(replies.keySet(), timeout));
         boolean wouldBeUndone = nodes
                 .filter(status -> status.state() != NodesStatus.State.OFF && status.state() != NodesStatus.State.PAUSED)
                 .stream()
@@ -128,17 +129,28 @@ Optional<NodesStatus> nodes = platform.join(access.nodes(replies.keySet(), timeo
     }
 
     /** Asks the known nodes, those to be added, and all members that these report. */
-private CompletionStage<Census> census(BalanceGoal goal, Duration timeout) {
-Set<String> addresses = new TreeSet<>(access.contacts());
-addresses.addAll(goal.coming().values());
-return Census.collect(addresses, Census::memberAddresses, address -> access.replicas(address, timeout)
- .thenApply(node -> NodeCensus.of(address, node.replicas().stream().map(replica -> new ReplicaStatus(replica, 0, false, 0, "")).toList(), node.silent())));
-}
+    private CompletionStage<Census> census(BalanceGoal goal, Duration timeout) {
+        Set<String> addresses = new TreeSet<>(access.contacts());
+        addresses.addAll(goal.coming().values());
+        return Census.collect(
+                addresses,
+                Census::memberAddresses,
+                address -> access.replicas(address, timeout)
+                        .thenApply(node -> NodeCensus.of(
+                                address,
+                                node.replicas().stream()
+                                        .map(replica -> new ReplicaStatus(replica, 0, false, 0, ""))
+                                        .toList(),
+                                node.silent())));
+    }
 
-/** Returns whether the nodes to be added have started all groups. The plan reports those that do not reply. */
-private static boolean haveStarted(Census census, BalanceGoal goal) {
-return goal.coming().values().stream().map(census::node).filter(NodeCensus::isResponsive).allMatch(node -> node.started().containsAll(census.started()));
-}
+    /** Returns whether the nodes to be added have started all groups. The plan reports those that do not reply. */
+    private static boolean haveStarted(Census census, BalanceGoal goal) {
+        return goal.coming().values().stream()
+                .map(census::node)
+                .filter(NodeCensus::isResponsive)
+                .allMatch(node -> node.started().containsAll(census.started()));
+    }
 
     /**
      * Executes one move. This may take long, because the new members receive the log or a snapshot. The move is refused

@@ -46,10 +46,12 @@ public final class Leases implements Extension {
      *
      * @hidden
      */
-@InternalApi
-public BackupHost.Lease backupLease(String node) { return new BackupLease(system, node); }
+    @InternalApi
+    public BackupHost.Lease backupLease(String node) {
+        return new BackupLease(system, node);
+    }
 
-ActorRef<LeaseCommand> registry() {
+    ActorRef<LeaseCommand> registry() {
         return registry;
     }
 

@@ -76,11 +76,16 @@ public final class ArteryTransport implements PeerTransport {
             List<Contact> nodes,
             Supplier<Duration> time,
             Supplier<List<String>> unconfirmed,
-            BooleanSupplier isNonMember, BiPredicate<PeerEnvelope, Runnable> admits) {
-/** Describes a search that admits every sender. */
-public Discovery(List<Contact> nodes, Supplier<Duration> time, Supplier<List<String>> unconfirmed, BooleanSupplier isNonMember) {
-this(nodes, time, unconfirmed, isNonMember, (envelope, redeliver) -> true);
-}
+            BooleanSupplier isNonMember,
+            BiPredicate<PeerEnvelope, Runnable> admits) {
+        /** Describes a search that admits every sender. */
+        public Discovery(
+                List<Contact> nodes,
+                Supplier<Duration> time,
+                Supplier<List<String>> unconfirmed,
+                BooleanSupplier isNonMember) {
+            this(nodes, time, unconfirmed, isNonMember, (envelope, redeliver) -> true);
+        }
 
         /** Describes a search that lasts as long as the log is empty. */
         public Discovery(List<Contact> nodes, Supplier<Duration> time, Supplier<List<String>> unconfirmed) {
@@ -220,10 +225,12 @@ this(nodes, time, unconfirmed, isNonMember, (envelope, redeliver) -> true);
     }
 
     @Override
-    public boolean admits(PeerEnvelope envelope, Runnable redeliver) { return discovery.admits().test(envelope, redeliver); }
+    public boolean admits(PeerEnvelope envelope, Runnable redeliver) {
+        return discovery.admits().test(envelope, redeliver);
+    }
 
-@Override
-public void wake() {
+    @Override
+    public void wake() {
         hub.tell(new Wakes(group));
     }
 

@@ -1,7 +1,5 @@
 package org.uitto.replicated;
 
-
-
 /** The supertype by which the engine knows {@code org.uitto.entity.Deletable}. Implement that interface instead. */
 public interface FinalStateAware<State> {
     /** Returns whether an entity in {@code state} is deleted. */

@@ -39,6 +39,7 @@ class PageBlocksTest {
     private static final String RUNBOOK = "docs/operate/runbook.md";
     private static final String MONITORING = "docs/operate/monitoring.md";
     private static final String MEMBERSHIP = "docs/operate/membership.md";
+    private static final String MEMBERSHIP_REFERENCE = "docs/reference/membership.md";
     private static final String UPGRADE = "docs/operate/upgrade.md";
     private static final String CLI = "docs/reference/cli.md";
     private static final String JOURNALS = "docs/operate/journals.md";
@@ -107,9 +108,10 @@ class PageBlocksTest {
                 new Step(CLI, "\"group\":\"counter\",\"node\"", runs()),
                 new Step(CLI, "groups --json", runs()),
                 new Step(MONITORING, "config/uitto top", runs()),
+                new Step(MEMBERSHIP, "7353 does not respond", after(() -> checkout.kill("c"), 1)),
                 new Step(MEMBERSHIP, "members replace counter c=d", after(() -> startNode("d"))),
-                new Step(MEMBERSHIP, "--wait 3", after(() -> checkout.kill("c"), 1)),
-                new Step(MEMBERSHIP, "members remove counter a", after(PageBlocksTest::loseB, 1)),
+                new Step(MEMBERSHIP_REFERENCE, "--wait 3", after(PageBlocksTest::forgetC, 1)),
+                new Step(MEMBERSHIP_REFERENCE, "members remove counter a", after(PageBlocksTest::loseB, 1)),
                 new Step(MONITORING, "<pattern>", PageBlocksTest::logLikeThis),
                 new Step(JOURNALS, "journal-h2.conf", PageBlocksTest::giveBAnotherJournal),
                 new Step(RUNBOOK, "does not vote in group", block -> awaitLoggedBy("b", block)),
@@ -214,6 +216,10 @@ class PageBlocksTest {
         startNode("c");
         run(commands.get(1), 0);
         awaitCluster().until(() -> uitto("status").exitCode() == 0);
+    }
+
+    private static void forgetC() {
+        awaitCluster().until(() -> uitto("nodes forget c").exitCode() == 0);
     }
 
     private static void loseB() {

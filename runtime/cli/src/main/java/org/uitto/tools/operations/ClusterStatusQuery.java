@@ -45,11 +45,13 @@ final class ClusterStatusQuery {
     /** Creates a query for the cluster that {@code raft} is configured with. */
     static ClusterStatusQuery of(Raft raft) {
         return of(raft, CensusScope.STARTED);
-}
+    }
 
-static ClusterStatusQuery of(Raft raft, CensusScope scope) {
-return new ClusterStatusQuery(raft.operations().contacts(), (contact, timeout) -> raft.operations().census().node(contact, scope, timeout));
-}
+    static ClusterStatusQuery of(Raft raft, CensusScope scope) {
+        return new ClusterStatusQuery(
+                raft.operations().contacts(),
+                (contact, timeout) -> raft.operations().census().node(contact, scope, timeout));
+    }
 
     /**
      * Queries all nodes once.
@@ -58,11 +60,16 @@ return new ClusterStatusQuery(raft.operations().contacts(), (contact, timeout) -
      */
     TimestampedClusterView sample(Function<String, Duration> timeouts) {
         Map<String, Long> nanos = new ConcurrentHashMap<>();
-latest = Census.collect(contacts, this::furtherAddresses, contact -> nodes.apply(contact, timeouts.apply(contact))
- .whenComplete((node, failure) -> nanos.put(contact, System.nanoTime()))).toCompletableFuture().join();
-nanos.keySet().removeAll(latest.unresponsive());
-ClusterView view = view(latest).withStaleContacts();
-if (!view.groups().isEmpty()) {
+        latest = Census.collect(
+                        contacts,
+                        this::furtherAddresses,
+                        contact -> nodes.apply(contact, timeouts.apply(contact))
+                                .whenComplete((node, failure) -> nanos.put(contact, System.nanoTime())))
+                .toCompletableFuture()
+                .join();
+        nanos.keySet().removeAll(latest.unresponsive());
+        ClusterView view = view(latest).withStaleContacts();
+        if (!view.groups().isEmpty()) {
             members = contactsOfMembers(view);
         }
         return new TimestampedClusterView(view, nanos);
@@ -77,23 +84,30 @@ if (!view.groups().isEmpty()) {
     }
 
     /** Describes the entity types and actors that the last sample has found stored, and that no node runs. */
-List<String> storedOnlyWarnings() {
-return latest.storedOnly().stream().map(SliceOwners::firstGroupOf).distinct()
- .map(name -> "No responding node runs " + name + ", but its data is stored. Deploy a release that has it or, if it is no longer needed, run \"retire\".").toList();
-}
+    List<String> storedOnlyWarnings() {
+        return latest.storedOnly().stream()
+                .map(SliceOwners::firstGroupOf)
+                .distinct()
+                .map(
+                        name -> "No responding node runs " + name
+                                + ", but its data is stored. Deploy a release that has it or, if it is no longer needed, run \"retire\".")
+                .toList();
+    }
 
-private Set<String> furtherAddresses(Census census) {
-ClusterView view = view(census);
-Set<String> further = new TreeSet<>(view.addressesOfMissingMembers());
-if (view.groups().isEmpty()) {
-further.addAll(members);
-}
-return further;
-}
+    private Set<String> furtherAddresses(Census census) {
+        ClusterView view = view(census);
+        Set<String> further = new TreeSet<>(view.addressesOfMissingMembers());
+        if (view.groups().isEmpty()) {
+            further.addAll(members);
+        }
+        return further;
+    }
 
-private static ClusterView view(Census census) {
-SortedMap<String, NodeStatus> replies = new TreeMap<>();
-census.responsive().forEach(node -> replies.put(node.address(), new NodeStatus(node.statuses(), node.unresponsiveGroups())));
-return new ClusterView(replies, census.unresponsive(), new TreeSet<>());
-}
+    private static ClusterView view(Census census) {
+        SortedMap<String, NodeStatus> replies = new TreeMap<>();
+        census.responsive()
+                .forEach(node ->
+                        replies.put(node.address(), new NodeStatus(node.statuses(), node.unresponsiveGroups())));
+        return new ClusterView(replies, census.unresponsive(), new TreeSet<>());
+    }
 }

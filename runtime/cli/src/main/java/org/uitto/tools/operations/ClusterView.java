@@ -166,8 +166,7 @@ record ClusterView(
     private List<NodeId> awaitedBy(GroupId group) {
         List<Replica> replicas = byGroup.getOrDefault(group, List.of());
         if (!replicas.stream()
-                        .allMatch(replica ->
-                                GroupCopy.isEmpty(replica.status().group()))
+                        .allMatch(replica -> GroupCopy.isEmpty(replica.status().group()))
                 || !SliceOwners.firstGroupOf(group).equals(group)) {
             return List.of();
         }

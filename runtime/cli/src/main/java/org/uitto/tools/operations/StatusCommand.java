@@ -79,7 +79,8 @@ public final class StatusCommand implements Callable<Integer> {
         Duration interval = cluster.seconds("--interval", intervalSeconds);
         return cluster.withClient(raft -> {
             // Listing a database journal is too expensive for every poll.
-ClusterStatusQuery query = ClusterStatusQuery.of(raft, watch || named != null ? CensusScope.STARTED : CensusScope.ALL);
+            ClusterStatusQuery query =
+                    ClusterStatusQuery.of(raft, watch || named != null ? CensusScope.STARTED : CensusScope.ALL);
             return watch ? watch(raft, query, interval) : printStatus(raft, query);
         });
     }
@@ -110,7 +111,7 @@ ClusterStatusQuery query = ClusterStatusQuery.of(raft, watch || named != null ? 
             all.notFoundMessage(group).ifPresent(problems::add);
         }
         List<String> warnings = warnings(raft, view);
-warnings.addAll(query.storedOnlyWarnings());
+        warnings.addAll(query.storedOnlyWarnings());
         new GroupHealthChecks(view)
                 .missingVoters(raft.operations().expectedVoters())
                 .ifPresent(warnings::add);

@@ -241,11 +241,11 @@ public final class AdminClient implements NodeRequests {
     }
 
     @Override
-public CompletionStage<String> clusterName(String contact, Duration timeout) {
-return query(pathOf(GetClusterName.ACTOR, contact), String.class, GetClusterName::new, timeout);
-}
+    public CompletionStage<String> clusterName(String contact, Duration timeout) {
+        return query(pathOf(GetClusterName.ACTOR, contact), String.class, GetClusterName::new, timeout);
+    }
 
-/** Lists the groups that the node at {@code contact} runs, sorted by name. It may have data of others. */
+    /** Lists the groups that the node at {@code contact} runs, sorted by name. It may have data of others. */
     public CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
         return directory(contact, timeout).thenApply(Groups::groups);
     }

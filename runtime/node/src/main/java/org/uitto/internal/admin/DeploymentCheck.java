@@ -130,14 +130,16 @@ public final class DeploymentCheck {
         CompletableFuture<Boolean> hasMajority = new CompletableFuture<>();
         AtomicInteger replyCount = new AtomicInteger();
         var unused = StageResults.all(voters.stream()
-                        .map(contact -> admin.census().node(contact, CensusScope.STARTED, timeout).thenAccept(node -> {
-                            if (runsOnlyOthers(node, names, hasLog)) {
-                                hasOtherRelease.complete(true);
-                            }
-                            if (node.isResponsive() && 2 * replyCount.incrementAndGet() > voters.size()) {
-                                hasMajority.complete(true);
-                            }
-                        }))
+                        .map(contact -> admin.census()
+                                .node(contact, CensusScope.STARTED, timeout)
+                                .thenAccept(node -> {
+                                    if (runsOnlyOthers(node, names, hasLog)) {
+                                        hasOtherRelease.complete(true);
+                                    }
+                                    if (node.isResponsive() && 2 * replyCount.incrementAndGet() > voters.size()) {
+                                        hasMajority.complete(true);
+                                    }
+                                }))
                         .toList())
                 .handle((done, failure) -> hasOtherRelease.complete(false))
                 .thenRun(() -> hasMajority.complete(false));
@@ -145,11 +147,12 @@ public final class DeploymentCheck {
     }
 
     private static boolean runsOnlyOthers(NodeCensus node, List<GroupId> names, boolean ownHasLog) {
-return node.unresponsiveGroups().isEmpty() && node.started().stream().map(SliceOwners::firstGroupOf).noneMatch(names::contains)
- && node.replicas().stream().anyMatch(replica -> ownHasLog || hasLog(replica));
-}
+        return node.unresponsiveGroups().isEmpty()
+                && node.started().stream().map(SliceOwners::firstGroupOf).noneMatch(names::contains)
+                && node.replicas().stream().anyMatch(replica -> ownHasLog || hasLog(replica));
+    }
 
-private static boolean hasLog(GroupStatus replica) {
+    private static boolean hasLog(GroupStatus replica) {
         return replica.lastLog().index() > 0;
     }
 
@@ -169,25 +172,32 @@ private static boolean hasLog(GroupStatus replica) {
 
     private List<CompletionStage<Voter>> ask(GroupStatus replica, Duration timeout) {
         CensusScope scope = CensusScope.NODES.naming(List.of(replica.group()));
-return votersOf(replica).map(contact -> admin.census().node(contact, scope, timeout).thenApply(node -> voterOf(node, replica))).toList();
-}
+        return votersOf(replica)
+                .map(contact -> admin.census().node(contact, scope, timeout).thenApply(node -> voterOf(node, replica)))
+                .toList();
+    }
 
-/** A group that has a log is being removed only if the voter has started without it. */
-private static Voter voterOf(NodeCensus node, GroupStatus own) {
-GroupId group = own.group();
-if (!node.isResponsive()) {
-return Voter.UNRESPONSIVE;
-} else if (node.started().contains(group)) {
-return node.copyOf(group).status().map(status -> voterOf(status.group())).orElse(Voter.MAY_HAVE_LOG);
-}
-boolean isStarting = node.started().isEmpty() || node.isStarting();
-return node.started().contains(SliceOwners.firstGroupOf(group)) || (isStarting && hasLog(own)) ? Voter.MAY_HAVE_LOG : Voter.ABSENT;
-}
+    /** A group that has a log is being removed only if the voter has started without it. */
+    private static Voter voterOf(NodeCensus node, GroupStatus own) {
+        GroupId group = own.group();
+        if (!node.isResponsive()) {
+            return Voter.UNRESPONSIVE;
+        } else if (node.started().contains(group)) {
+            return node.copyOf(group)
+                    .status()
+                    .map(status -> voterOf(status.group()))
+                    .orElse(Voter.MAY_HAVE_LOG);
+        }
+        boolean isStarting = node.started().isEmpty() || node.isStarting();
+        return node.started().contains(SliceOwners.firstGroupOf(group)) || (isStarting && hasLog(own))
+                ? Voter.MAY_HAVE_LOG
+                : Voter.ABSENT;
+    }
 
-private static Voter voterOf(GroupStatus replica) {
-if (replica.role() == GroupStatus.Role.RECOVERING) {
-return Voter.LOADING;
-}
-return isEmpty(replica) ? Voter.EMPTY : Voter.MAY_HAVE_LOG;
-}
+    private static Voter voterOf(GroupStatus replica) {
+        if (replica.role() == GroupStatus.Role.RECOVERING) {
+            return Voter.LOADING;
+        }
+        return isEmpty(replica) ? Voter.EMPTY : Voter.MAY_HAVE_LOG;
+    }
 }

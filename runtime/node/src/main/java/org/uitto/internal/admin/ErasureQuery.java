@@ -75,15 +75,16 @@ public record ErasureQuery(
             configuration.contactOf(node).ifPresent(others::remove);
         }
         CensusScope scope = CensusScope.of(group).withKnownVersion(configuration.version());
-return StageResults.all(replies).thenCombine(adminClient.census().take(others, scope, timeout), (members, census) -> {
-List<Outstanding> outstanding = new ArrayList<>();
-members.forEach(member -> member.ifPresent(outstanding::add));
-outstanding.addAll(new FormerMemberCopies(group, configuration, nodes).in(census));
-return new ErasureStatus(true, outstanding);
-});
-}
+        return StageResults.all(replies)
+                .thenCombine(adminClient.census().take(others, scope, timeout), (members, census) -> {
+                    List<Outstanding> outstanding = new ArrayList<>();
+                    members.forEach(member -> member.ifPresent(outstanding::add));
+                    outstanding.addAll(new FormerMemberCopies(group, configuration, nodes).in(census));
+                    return new ErasureStatus(true, outstanding);
+                });
+    }
 
-private CompletableFuture<Optional<Outstanding>> askMember(
+    private CompletableFuture<Optional<Outstanding>> askMember(
             NodeId node, Optional<String> contact, long erasureIndex) {
         CompletionStage<Optional<String>> reason = contact.map(address -> ask(address)
                         .thenApply(progress -> reasonIn(progress, erasureIndex))

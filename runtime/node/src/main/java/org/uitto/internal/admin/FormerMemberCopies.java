@@ -19,17 +19,22 @@ import org.uitto.replicated.ErasureStatus.Outstanding;
  */
 record FormerMemberCopies(GroupId group, Configuration members, List<String> nodes) {
     List<Outstanding> in(Census census) {
-        return census.nodes().values().stream().flatMap(node -> on(node).stream()).toList();
+        return census.nodes().values().stream()
+                .flatMap(node -> on(node).stream())
+                .toList();
     }
 
     private Optional<Outstanding> on(NodeCensus node) {
         GroupCopy copy = node.copyOf(group);
         Optional<String> reason = switch (copy.presence()) {
-            case RUNNING, LOADING -> copy.mayHaveData() && !members.isMember(copy.replica().node())
-                    ? Optional.of(reasonIfStarted()) : Optional.empty();
-            case STORED -> Optional.of(
-                    "it has left the group, and deletes its copy only while it runs it; start it with a release that has "
-                            + group + ", or stop it and delete its data");
+            case RUNNING, LOADING ->
+                copy.mayHaveData() && !members.isMember(copy.replica().node())
+                        ? Optional.of(reasonIfStarted())
+                        : Optional.empty();
+            case STORED ->
+                Optional.of(
+                        "it has left the group, and deletes its copy only while it runs it; start it with a release that has "
+                                + group + ", or stop it and delete its data");
             case ABSENT -> Optional.empty();
             case UNKNOWN -> nodes.contains(node.address()) ? reasonIfUnknown(node, copy.reason()) : Optional.empty();
         };
@@ -46,12 +51,14 @@ record FormerMemberCopies(GroupId group, Configuration members, List<String> nod
 
     /** A node before protocol version 5 never gives a better reply, so it is waited for only until its application has started. */
     private static Optional<String> reasonIfUnknown(NodeCensus node, Uncertainty reason) {
-        Optional<String> starting = Optional.of("it runs no group yet, and may be a former member; start its application, or run upgrade");
+        Optional<String> starting =
+                Optional.of("it runs no group yet, and may be a former member; start its application, or run upgrade");
         return switch (reason) {
             case NODE_STARTING -> starting;
             case OLD_VERSION -> node.started().isEmpty() ? starting : Optional.empty();
             case NODE_UNRESPONSIVE, REPLICA_UNRESPONSIVE, JOURNAL_UNRESPONSIVE, JOURNAL_CANNOT_LIST, NOT_ASKED ->
-                Optional.of("no reply from " + node.address() + ", which may be a former member; start it, or run \"nodes forget\"");
+                Optional.of("no reply from " + node.address()
+                        + ", which may be a former member; start it, or run \"nodes forget\"");
         };
     }
 }

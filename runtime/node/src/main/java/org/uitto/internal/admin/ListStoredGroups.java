@@ -15,5 +15,4 @@ import org.uitto.node.GroupDirectory.Groups;
 public record ListStoredGroups(List<GroupId> named, boolean includesUnstarted, ActorRef<Groups> replyTo)
         implements NoSerializationVerificationNeeded {
     public static final String ACTOR = "uitto-stored-groups";
-
-    }
+}

@@ -122,7 +122,9 @@ public final class MembershipOperation {
         hasCheckedNewMembers = true;
         return new NewMemberCheck(
                         adminClient,
-                        group, leader.contact(), newMemberCheckTimeout(),
+                        group,
+                        leader.contact(),
+                        newMemberCheckTimeout(),
                         system.dispatchers().lookup(DispatcherSelector.blocking()))
                 .findProblem(change, current)
                 .thenCompose(problem -> problem.isPresent()

@@ -1,7 +1,6 @@
 package org.uitto.internal.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -39,8 +38,11 @@ record NewMemberCheck(AdminClient adminClient, GroupId group, String leader, Dur
         Map<NodeId, Member> others = change.membersAfter(current);
         Map<NodeId, CompletableFuture<Optional<String>>> problems = new LinkedHashMap<>();
         named.forEach((node, member) -> member.contact()
-                .ifPresent(contact ->
-                        problems.put(node, findProblem(node, contact, others).thenCombine(otherCluster(node, contact, current), (one, other) -> one.or(() -> other)).toCompletableFuture())));
+                .ifPresent(contact -> problems.put(
+                        node,
+                        findProblem(node, contact, others)
+                                .thenCombine(otherCluster(node, contact, current), (one, other) -> one.or(() -> other))
+                                .toCompletableFuture())));
         return CompletableFuture.allOf(problems.values().toArray(CompletableFuture[]::new))
                 .thenApply(done -> problems.values().stream()
                         .flatMap(problem -> problem.join().stream())
@@ -60,18 +62,22 @@ record NewMemberCheck(AdminClient adminClient, GroupId group, String leader, Dur
     }
 
     /** Compares with the leader, because a client need not have the setting. */
-private CompletionStage<Optional<String>> otherCluster(NodeId node, String contact, Configuration current) {
-if (current.isMember(node)) {
-return completedFuture(Optional.empty());
-}
-CensusTaker census = adminClient.census();
-return census.clusterName(contact, timeout).thenCombine(census.clusterName(ReplicaAddress.withoutStart(leader), timeout),
- (theirs, ours) -> theirs.filter(name -> !name.equals(ours.orElse(name)))
-   .map(name -> "The node at " + contact + " has uitto.cluster = \"" + name + "\", but this cluster is \"" + ours.orElseThrow() + "\". Check the address, or correct the setting on node " + node + "."))
- .exceptionally(noReply -> Optional.empty());
-}
+    private CompletionStage<Optional<String>> otherCluster(NodeId node, String contact, Configuration current) {
+        if (current.isMember(node)) {
+            return completedFuture(Optional.empty());
+        }
+        CensusTaker census = adminClient.census();
+        return census.clusterName(contact, timeout)
+                .thenCombine(
+                        census.clusterName(ReplicaAddress.withoutStart(leader), timeout),
+                        (theirs, ours) -> theirs.filter(name -> !name.equals(ours.orElse(name)))
+                                .map(name -> "The node at " + contact + " has uitto.cluster = \"" + name
+                                        + "\", but this cluster is \"" + ours.orElseThrow()
+                                        + "\". Check the address, or correct the setting on node " + node + "."))
+                .exceptionally(noReply -> Optional.empty());
+    }
 
-/** Returns the id of the node at {@code contact}, as reported by this group or any other. */
+    /** Returns the id of the node at {@code contact}, as reported by this group or any other. */
     private CompletionStage<Optional<NodeId>> nodeAt(String contact) {
         CompletableFuture<Optional<NodeId>> here = node(adminClient.status(group, contact, false, timeout));
         CompletableFuture<Optional<NodeId>> elsewhere = node(adminClient

@@ -99,7 +99,9 @@ public record Census(SortedMap<String, NodeCensus> nodes) {
     }
 
     /** Returns the leader of {@code group} with the highest term. */
-    public Optional<GroupStatus> leaderOf(GroupId group) { return replicasOf(group).filter(replica -> replica.role() == GroupStatus.Role.LEADER)
+    public Optional<GroupStatus> leaderOf(GroupId group) {
+        return replicasOf(group)
+                .filter(replica -> replica.role() == GroupStatus.Role.LEADER)
                 .max(Comparator.comparingLong(GroupStatus::term));
     }
 
@@ -109,16 +111,22 @@ public record Census(SortedMap<String, NodeCensus> nodes) {
     }
 
     /** Returns the addresses of each group's members according to its leader or, without one, to the newest configuration. */
-public SortedSet<String> currentMemberAddresses() {
-return started().stream().flatMap(group -> leaderOf(group).or(() -> replicasOf(group).max(Comparator.comparingLong(GroupStatus::configurationIndex))).stream()).flatMap(Census::membersOf)
+    public SortedSet<String> currentMemberAddresses() {
+        return started().stream()
+                .flatMap(group -> leaderOf(group)
+                        .or(() -> replicasOf(group).max(Comparator.comparingLong(GroupStatus::configurationIndex)))
+                        .stream())
+                .flatMap(Census::membersOf)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Stream<GroupStatus> replicasOf(GroupId group) {
-return nodes.values().stream().flatMap(node -> node.copyOf(group).status().stream()).map(ReplicaStatus::group);
-}
+        return nodes.values().stream()
+                .flatMap(node -> node.copyOf(group).status().stream())
+                .map(ReplicaStatus::group);
+    }
 
-private static Stream<String> membersOf(GroupStatus replica) {
+    private static Stream<String> membersOf(GroupStatus replica) {
         return replica.configuration().members().values().stream()
                 .flatMap(member -> member.contact().stream())
                 .map(ReplicaAddress::withoutStart);

@@ -53,20 +53,24 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
     }
 
     /** Returns a node's setting {@code uitto.cluster}; empty if its release does not report it. Fails without a reply. */
-public CompletionStage<Optional<String>> clusterName(String address, Duration timeout) {
-return directory(address, CensusScope.ALL, timeout)
- .thenCompose(directory -> directory.version().orElse(0) >= ProtocolVersion.SIXTH || directory.groups().isEmpty()
-  ? completedFuture(directory.version().orElse(0))
-  : requests.status(directory.groups().get(0), address, false, timeout).thenApply(status -> status.group().version()))
- .thenCompose(supported -> clusterName(address, supported, timeout));
-}
+    public CompletionStage<Optional<String>> clusterName(String address, Duration timeout) {
+        return directory(address, CensusScope.ALL, timeout)
+                .thenCompose(directory -> directory.version().orElse(0) >= ProtocolVersion.SIXTH
+                                || directory.groups().isEmpty()
+                        ? completedFuture(directory.version().orElse(0))
+                        : requests.status(directory.groups().get(0), address, false, timeout)
+                                .thenApply(status -> status.group().version()))
+                .thenCompose(supported -> clusterName(address, supported, timeout));
+    }
 
-/** Like {@link #clusterName(String, Duration)}, for a node that has declared the version that it supports. */
-public CompletionStage<Optional<String>> clusterName(String address, int supportedVersion, Duration timeout) {
-return supportedVersion < ProtocolVersion.SIXTH ? completedFuture(Optional.empty()) : requests.clusterName(address, timeout).thenApply(Optional::of);
-}
+    /** Like {@link #clusterName(String, Duration)}, for a node that has declared the version that it supports. */
+    public CompletionStage<Optional<String>> clusterName(String address, int supportedVersion, Duration timeout) {
+        return supportedVersion < ProtocolVersion.SIXTH
+                ? completedFuture(Optional.empty())
+                : requests.clusterName(address, timeout).thenApply(Optional::of);
+    }
 
-/** A node that has started no group reads its version only when it is first asked. The request to its journal depends on that version. */
+    /** A node that has started no group reads its version only when it is first asked. The request to its journal depends on that version. */
     private CompletionStage<Groups> directory(String address, CensusScope scope, Duration timeout) {
         Predicate<Groups> isFinal = directory -> !scope.readsJournals()
                 || !directory.groups().isEmpty()
@@ -114,8 +118,8 @@ return supportedVersion < ProtocolVersion.SIXTH ? completedFuture(Optional.empty
         if (!node.isResponsive()) {
             return completedFuture(node);
         } else if (Math.max(node.version(), scope.knownVersion()) < ProtocolVersion.FIFTH) {
-            return completedFuture(node.withOthers(GroupCopy.unknown(
-                    node.isStarting() ? Uncertainty.NODE_STARTING : Uncertainty.OLD_VERSION)));
+            return completedFuture(node.withOthers(
+                    GroupCopy.unknown(node.isStarting() ? Uncertainty.NODE_STARTING : Uncertainty.OLD_VERSION)));
         }
         List<GroupId> named = scope.named().stream()
                 .filter(group -> !node.started().contains(group))

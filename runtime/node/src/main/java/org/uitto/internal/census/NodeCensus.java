@@ -50,9 +50,11 @@ public record NodeCensus(
     }
 
     /** Returns whether the node replies, but has not read its protocol version from its data yet. */
-public boolean isStarting() { return isResponsive() && version == NO_VERSION; }
+    public boolean isStarting() {
+        return isResponsive() && version == NO_VERSION;
+    }
 
-/** Returns the replies of the running and loading replicas, sorted by group. */
+    /** Returns the replies of the running and loading replicas, sorted by group. */
     public List<ReplicaStatus> statuses() {
         return copies.values().stream().flatMap(copy -> copy.status().stream()).toList();
     }

@@ -19,9 +19,9 @@ public interface NodeRequests {
     CompletionStage<ReplicaStatus> status(GroupId group, String address, boolean withDigest, Duration timeout);
 
     /** Requests a node's setting {@code uitto.cluster}. It must support protocol version 6. */
-CompletionStage<String> clusterName(String address, Duration timeout);
+    CompletionStage<String> clusterName(String address, Duration timeout);
 
-/** Lists which of the named groups, and optionally of all unstarted ones, the journal has. Needs protocol version 5. */
+    /** Lists which of the named groups, and optionally of all unstarted ones, the journal has. Needs protocol version 5. */
     CompletionStage<Groups> storedGroups(
             String address, List<GroupId> named, boolean includesUnstarted, Duration timeout);
 }

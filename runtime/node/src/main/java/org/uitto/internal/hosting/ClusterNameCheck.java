@@ -54,7 +54,8 @@ public final class ClusterNameCheck {
     /** See {@link org.uitto.role.internal.PeerTransport#admits}. */
     boolean admits(PeerEnvelope envelope, Runnable redeliver) {
         int version = envelope.senderInfo().version();
-        Optional<String> sender = ReplicaAddress.parse(envelope.contact()).map(address -> address.contact().toString());
+        Optional<String> sender = ReplicaAddress.parse(envelope.contact())
+                .map(address -> address.contact().toString());
         if (version < ProtocolVersion.SIXTH || sender.isEmpty() || isAdmitted(sender.get())) {
             return true;
         }
@@ -81,13 +82,18 @@ public final class ClusterNameCheck {
     }
 
     private boolean isOver() {
-        isOver = isOver || environment.registry().replicas().histories().stream().anyMatch(id -> id != Lineage.NO_ID);
+        isOver =
+                isOver || environment.registry().replicas().histories().stream().anyMatch(id -> id != Lineage.NO_ID);
         return isOver;
     }
 
     /** A node with another name is asked again each time, because it may have been corrected. */
-    private synchronized void check(String address, Supplier<CompletionStage<Optional<String>>> request, Runnable action) {
-        var unused = requests.compute(address, (key, last) -> last == null || last.isDone() ? request.get().toCompletableFuture() : last)
+    private synchronized void check(
+            String address, Supplier<CompletionStage<Optional<String>>> request, Runnable action) {
+        var unused = requests.compute(
+                        address,
+                        (key, last) ->
+                                last == null || last.isDone() ? request.get().toCompletableFuture() : last)
                 .thenAccept(name -> {
                     if (onName(address, name.orElse(own))) {
                         action.run();
@@ -102,7 +108,8 @@ public final class ClusterNameCheck {
             return true;
         }
         String refusal = "Node " + environment.settings().node().orElseThrow() + " does not join the node at " + address
-                + ": its own uitto.cluster is \"" + own + "\", but that node's is \"" + name + "\". Correct the addresses in uitto.members"
+                + ": its own uitto.cluster is \"" + own + "\", but that node's is \"" + name
+                + "\". Correct the addresses in uitto.members"
                 + " and uitto.contact-points, or the name. A node with a new name needs an empty data directory.";
         if (!refusal.equals(refusals.put(address, refusal))) {
             environment.log().error(refusal);

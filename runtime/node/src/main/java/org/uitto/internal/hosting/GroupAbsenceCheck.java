@@ -59,19 +59,19 @@ final class GroupAbsenceCheck {
     }
 
     /** Returns the version that a node accepts; {@link ClusterVersion#PENDING} if it may have the group. */
-static int acceptedVersion(NodeCensus node, GroupId group) {
-GroupCopy copy = node.copyOf(group);
-boolean isAbsent = switch (copy.presence()) {
-case RUNNING -> GroupCopy.isEmpty(copy.replica());
-case LOADING, STORED -> false;
-case ABSENT -> true;
-// Waiting for a better reply would prevent all new groups until the cluster is upgraded.
-case UNKNOWN -> copy.reason() == Uncertainty.OLD_VERSION;
-};
-return isAbsent ? node.version() : ClusterVersion.PENDING;
-}
+    static int acceptedVersion(NodeCensus node, GroupId group) {
+        GroupCopy copy = node.copyOf(group);
+        boolean isAbsent = switch (copy.presence()) {
+            case RUNNING -> GroupCopy.isEmpty(copy.replica());
+            case LOADING, STORED -> false;
+            case ABSENT -> true;
+            // Waiting for a better reply would prevent all new groups until the cluster is upgraded.
+            case UNKNOWN -> copy.reason() == Uncertainty.OLD_VERSION;
+        };
+        return isAbsent ? node.version() : ClusterVersion.PENDING;
+    }
 
-private final class Node {
+    private final class Node {
         final String contact;
         volatile int version = ClusterVersion.PENDING;
         private boolean isAsking;
@@ -86,16 +86,16 @@ private final class Node {
             if (version == ClusterVersion.PENDING && !isAsking && clock.getAsLong() - askAtNanos >= 0) {
                 isAsking = true;
                 census.node(contact, CensusScope.of(group), TIMEOUT).thenAccept(this::onCensus);
-}
-return version != ClusterVersion.PENDING;
-}
+            }
+            return version != ClusterVersion.PENDING;
+        }
 
-/** The first reply after a silence does not count, because the node may not have started its replicas yet. */
-private synchronized void onCensus(NodeCensus node) {
-isAsking = false;
-version = wasSilent ? ClusterVersion.PENDING : acceptedVersion(node, group);
-wasSilent = !node.isResponsive();
-askAtNanos = clock.getAsLong() + (wasSilent ? 0 : startTime.toNanos());
-}
-}
+        /** The first reply after a silence does not count, because the node may not have started its replicas yet. */
+        private synchronized void onCensus(NodeCensus node) {
+            isAsking = false;
+            version = wasSilent ? ClusterVersion.PENDING : acceptedVersion(node, group);
+            wasSilent = !node.isResponsive();
+            askAtNanos = clock.getAsLong() + (wasSilent ? 0 : startTime.toNanos());
+        }
+    }
 }

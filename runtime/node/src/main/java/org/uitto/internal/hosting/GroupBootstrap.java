@@ -25,7 +25,7 @@ final class GroupBootstrap {
     private final ActorSystem<?> system;
     private final UittoSettings settings;
     private final AdminClient admin;
-private final ClusterNameCheck names;
+    private final ClusterNameCheck names;
     private final long startedAtNanos;
 
     GroupBootstrap(NodeEnvironment environment, AdminClient admin, ClusterNameCheck names) {
@@ -33,7 +33,7 @@ private final ClusterNameCheck names;
         this.system = environment.system();
         this.settings = environment.settings();
         this.admin = admin;
-this.names = names;
+        this.names = names;
         this.startedAtNanos = environment.nanoTime();
     }
 
@@ -95,7 +95,8 @@ this.names = names;
     GroupAbsenceCheck absenceCheck(GroupId group, Configuration bootstrap, boolean isFromSplit) {
         // The log of its parent shows that the group of a split is new.
         boolean needsReplies = !isFromSplit && !settings.bootstrapDelay().isZero();
-        return new GroupAbsenceCheck(admin.census(),
+        return new GroupAbsenceCheck(
+                admin.census(),
                 group,
                 () -> needsReplies ? nodesOutside(bootstrap) : List.of(),
                 settings.bootstrapDelay(),
@@ -122,7 +123,8 @@ this.names = names;
                 () -> environment.registry().isLoaded() && !isOutdated(actor, bootstrap)
                         ? absence.unconfirmed()
                         : List.of(settings.self().orElseThrow().toString()),
-                nonMember::isConfirmed, names::admits);
+                nonMember::isConfirmed,
+                names::admits);
     }
 
     private List<Contact> nodesOutside(Configuration bootstrap) {

@@ -49,7 +49,7 @@ public final class LocalReplicaRunner {
     private final HostedGroups hosted;
     private final ReplicaSupervisor supervisor;
     private final EventSources events;
-private final ClusterNameCheck names;
+    private final ClusterNameCheck names;
     private final Optional<ReplicaFactory> factory;
     private final Optional<NodeServices> services;
     private final Optional<RetirementAgent> retirement;
@@ -68,9 +68,9 @@ private final ClusterNameCheck names;
         this.events = new EventSources(environment, hosted, proxies::contactsOf);
         Optional<NodeId> node = environment.settings().node();
         this.names = new ClusterNameCheck(environment, admin.census());
-node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
-this.factory =
-                node.map(self -> new ReplicaFactory(environment, admin, names, hosted, supervisor, events, proxies, listener));
+        node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
+        this.factory = node.map(
+                self -> new ReplicaFactory(environment, admin, names, hosted, supervisor, events, proxies, listener));
         this.services = node.map(self -> new NodeServices(environment, hosted, events, this::whileStopped));
         this.retirement = factory.map(replicas -> new RetirementAgent(environment, replicas::prepareData));
         retirement.ifPresent(agent -> environment.spawnService(agent.behavior(), RetirementMessage.ACTOR));
@@ -110,9 +110,11 @@ this.factory =
         return Optional.ofNullable(byPersistenceId.get(persistenceId));
     }
 
-    public ClusterNameCheck clusterNameCheck() { return names; }
+    public ClusterNameCheck clusterNameCheck() {
+        return names;
+    }
 
-private void onClientWaiting(ActorPath raft) {
+    private void onClientWaiting(ActorPath raft) {
         factory.orElseThrow().onClientWaiting(raft);
     }
 

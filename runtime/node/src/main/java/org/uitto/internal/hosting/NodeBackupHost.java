@@ -35,12 +35,14 @@ public record NodeBackupHost(
         if (hosting.running().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(ServiceLoader.load(BackupLeaseProvider.class, BackupLeaseProvider.class.getClassLoader()).findFirst()
-.orElseThrow(() -> new IllegalStateException("The class path lacks META-INF/services/" + BackupLeaseProvider.class.getName() + ". Keep that file when you repackage Uitto."))
-.open(environment.system(), node()));
-}
+        return Optional.of(ServiceLoader.load(BackupLeaseProvider.class, BackupLeaseProvider.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("The class path lacks META-INF/services/"
+                        + BackupLeaseProvider.class.getName() + ". Keep that file when you repackage Uitto."))
+                .open(environment.system(), node()));
+    }
 
-@Override
+    @Override
     public Optional<GroupIdentity> identity() {
         return hosting.identityOf(
                 new GroupId(environment.system().settings().config().getString("uitto.lease.group")));

@@ -49,7 +49,7 @@ final class RemovalCheck implements RoleObserver {
     private final LeaderSearch search;
     private final GroupId group;
     private final NodeId self;
-private final boolean hostsEntities;
+    private final boolean hostsEntities;
     private final BooleanSupplier isRunning;
     private final Consumer<Order> delete;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -60,12 +60,14 @@ private final boolean hostsEntities;
     RemovalCheck(
             NodeEnvironment environment,
             LeaderSearch search,
-            GroupId group, boolean hostsEntities, BooleanSupplier isRunning,
+            GroupId group,
+            boolean hostsEntities,
+            BooleanSupplier isRunning,
             Consumer<Order> delete) {
         this.environment = environment;
         this.search = search;
         this.group = group;
-this.hostsEntities = hostsEntities;
+        this.hostsEntities = hostsEntities;
         this.self = environment.settings().node().orElseThrow();
         this.isRunning = isRunning;
         this.delete = delete;
@@ -127,10 +129,10 @@ this.hostsEntities = hostsEntities;
     }
 
     private boolean deletesAfterRemoval() {
-return hostsEntities || environment.registry().isAskedToRetire();
-}
+        return hostsEntities || environment.registry().isAskedToRetire();
+    }
 
-/** Returns whether every voter has a committed configuration without this node, so that none can need its vote or its entries. */
+    /** Returns whether every voter has a committed configuration without this node, so that none can need its vote or its entries. */
     private boolean excludes(GroupStatus leader, Candidate own) {
         Configuration members = leader.configuration();
         return !members.isMember(self)
@@ -167,9 +169,10 @@ return hostsEntities || environment.registry().isAskedToRetire();
     private boolean continues(Lineage leader, Candidate own) {
         boolean hasLeft = !own.members().isMember(self);
         if (historyId == Lineage.NO_ID) {
-return hasLeft && deletesAfterRemoval();
-}
-return leader.currentId() == historyId ? deletesAfterRemoval()
- : hasLeft && leader.histories().stream().anyMatch(history -> history.id() == historyId);
-}
+            return hasLeft && deletesAfterRemoval();
+        }
+        return leader.currentId() == historyId
+                ? deletesAfterRemoval()
+                : hasLeft && leader.histories().stream().anyMatch(history -> history.id() == historyId);
+    }
 }

@@ -80,7 +80,8 @@ final class ReplicaFactory {
 
     ReplicaFactory(
             NodeEnvironment environment,
-            AdminClient admin, ClusterNameCheck names,
+            AdminClient admin,
+            ClusterNameCheck names,
             HostedGroups hosted,
             ReplicaSupervisor supervisor,
             EventSources events,
@@ -338,16 +339,17 @@ final class ReplicaFactory {
                     .and(localHistory)
                     .and(environment.registry().replicas().observer(group, self, this::restartIfOutdated))
                     .and(logBudget.observer(group, own.start()))
-                    .and(
-                            StateMachineDefinition.of(behavior).hostsEntities()
-                                    ? removal : RoleObserver.NONE).and(removalCheck());
+                    .and(StateMachineDefinition.of(behavior).hostsEntities() ? removal : RoleObserver.NONE)
+                    .and(removalCheck());
         }
 
         private RemovalCheck removalCheck() {
             return new RemovalCheck(
                     environment,
                     search,
-                    group, StateMachineDefinition.of(behavior).hostsEntities(), () -> hosted.find(group, own.start()).isPresent(),
+                    group,
+                    StateMachineDefinition.of(behavior).hostsEntities(),
+                    () -> hosted.find(group, own.start()).isPresent(),
                     order -> {
                         deletions.put(group, order);
                         supervisor.restart(group, own.start());

@@ -41,7 +41,11 @@ final class RunningClusterCheck {
     private static final int POLLS_PER_WARNING = 20;
 
     /** The evidence of one node. */
-    enum Finding { DATA, NO_DATA, UNCONFIRMED }
+    enum Finding {
+        DATA,
+        NO_DATA,
+        UNCONFIRMED
+    }
 
     private final NodeEnvironment environment;
     private final UittoSettings settings;
@@ -69,13 +73,18 @@ final class RunningClusterCheck {
             requireNoCallerWithData();
             return false;
         }
-        return !nodesWithData(others, RunningClusterCheck::ofConfigured, settings.bootstrapDelay()).isEmpty();
+        return !nodesWithData(others, RunningClusterCheck::ofConfigured, settings.bootstrapDelay())
+                .isEmpty();
     }
 
     /** A sole member knows no other node. But those that have joined it keep sending it requests, which are dead letters for now. */
     private void requireNoCallerWithData() throws IOException {
         Duration wait = settings.repair().interval().plus(RegistryClient.TIMEOUT);
-        environment.log().info("Waiting {} before the restore, in case other nodes have joined this one earlier.", Durations.format(wait));
+        environment
+                .log()
+                .info(
+                        "Waiting {} before the restore, in case other nodes have joined this one earlier.",
+                        Durations.format(wait));
         Set<String> callers = ConcurrentHashMap.newKeySet();
         ActorRef<AllDeadLetters> listener = environment.spawn(
                 Behaviors.<AllDeadLetters>receiveMessage(letter -> {
@@ -84,12 +93,16 @@ final class RunningClusterCheck {
                 }),
                 "uitto-restore-callers",
                 DispatcherSelector.fromConfig(settings.raftDispatcher()));
-        Adapter.toClassic(environment.system()).getEventStream().subscribe(Adapter.toClassic(listener), AllDeadLetters.class);
+        Adapter.toClassic(environment.system())
+                .getEventStream()
+                .subscribe(Adapter.toClassic(listener), AllDeadLetters.class);
         try {
             List<String> found = nodesWithData(callers, RunningClusterCheck::ofCaller, wait);
             if (!found.isEmpty()) {
-                throw new IOException("The nodes at " + found + " have joined this one earlier, and have data that may be newer than the backup."
-                        + " To rejoin them, list them in uitto.contact-points. To restore, stop them and delete their data.");
+                throw new IOException(
+                        "The nodes at " + found
+                                + " have joined this one earlier, and have data that may be newer than the backup."
+                                + " To rejoin them, list them in uitto.contact-points. To restore, stop them and delete their data.");
             }
         } finally {
             Adapter.toClassic(listener).tell(PoisonPill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
@@ -111,15 +124,19 @@ final class RunningClusterCheck {
     }
 
     /** Waits until a node shows data, or until all have shown for {@code quietTime} that they have none. */
-    private List<String> nodesWithData(Set<String> addresses, Function<NodeCensus, Finding> rule, Duration quietTime) throws IOException {
+    private List<String> nodesWithData(Set<String> addresses, Function<NodeCensus, Finding> rule, Duration quietTime)
+            throws IOException {
         confirmedSinceNanos = platform.nanoTime();
-        Map<Finding, List<String>> findings = Retry.unlimited(POLL_INTERVAL).blockUntil(
-                platform,
-                () -> poll(addresses, rule),
-                found -> isStopped() || found.containsKey(Finding.DATA)
-                        || (!found.containsKey(Finding.UNCONFIRMED)
-                                && found.getOrDefault(Finding.NO_DATA, List.of()).containsAll(addresses)
-                                && platform.nanoTime() - confirmedSinceNanos >= quietTime.toNanos()));
+        Map<Finding, List<String>> findings = Retry.unlimited(POLL_INTERVAL)
+                .blockUntil(
+                        platform,
+                        () -> poll(addresses, rule),
+                        found -> isStopped()
+                                || found.containsKey(Finding.DATA)
+                                || (!found.containsKey(Finding.UNCONFIRMED)
+                                        && found.getOrDefault(Finding.NO_DATA, List.of())
+                                                .containsAll(addresses)
+                                        && platform.nanoTime() - confirmedSinceNanos >= quietTime.toNanos()));
         if (isStopped()) {
             throw new InterruptedIOException("The node was stopped.");
         }
@@ -127,19 +144,24 @@ final class RunningClusterCheck {
     }
 
     private boolean isStopped() {
-        return environment.watcher().isSystemTerminating() || Thread.currentThread().isInterrupted();
+        return environment.watcher().isSystemTerminating()
+                || Thread.currentThread().isInterrupted();
     }
 
     private Map<Finding, List<String>> poll(Set<String> addresses, Function<NodeCensus, Finding> rule) {
-        Map<Finding, List<String>> findings = platform.join(taker.take(addresses, CensusScope.ALL, REQUEST_TIMEOUT)).nodes().values().stream()
-                .collect(Collectors.groupingBy(rule, Collectors.mapping(NodeCensus::address, Collectors.toList())));
+        Map<Finding, List<String>> findings =
+                platform.join(taker.take(addresses, CensusScope.ALL, REQUEST_TIMEOUT)).nodes().values().stream()
+                        .collect(Collectors.groupingBy(
+                                rule, Collectors.mapping(NodeCensus::address, Collectors.toList())));
         if (findings.containsKey(Finding.UNCONFIRMED)) {
             confirmedSinceNanos = platform.nanoTime();
             if (++pollCount % POLLS_PER_WARNING == 3) {
-                environment.log().warn(
-                        "The restore waits until the nodes at {} have started their groups and shown that they have no data."
-                                + " If this node only replaces its disk, remove uitto.backup.restore-from.",
-                        findings.get(Finding.UNCONFIRMED));
+                environment
+                        .log()
+                        .warn(
+                                "The restore waits until the nodes at {} have started their groups and shown that they have no data."
+                                        + " If this node only replaces its disk, remove uitto.backup.restore-from.",
+                                findings.get(Finding.UNCONFIRMED));
             }
         }
         return findings;
@@ -147,7 +169,9 @@ final class RunningClusterCheck {
 
     /** The entry that remains of a deleted replica counts as data, because it shows that the group has moved to other nodes. */
     static Finding ofConfigured(NodeCensus node) {
-        if (!node.stored().isEmpty() || node.replicas().stream().anyMatch(replica -> replica.lastLog().index() > 0)) {
+        if (!node.stored().isEmpty()
+                || node.replicas().stream()
+                        .anyMatch(replica -> replica.lastLog().index() > 0)) {
             return Finding.DATA;
         }
         return node.started().isEmpty() || isUncertain(node) ? Finding.UNCONFIRMED : Finding.NO_DATA;
@@ -155,8 +179,10 @@ final class RunningClusterCheck {
 
     /** Clients send the same requests, and reply to none. Retired nodes are no members. Neither must prevent a restore. */
     static Finding ofCaller(NodeCensus node) {
-        if (!node.stored().isEmpty() || node.replicas().stream()
-                .anyMatch(replica -> replica.lastLog().index() > 0 && replica.configuration().isMember(replica.node()))) {
+        if (!node.stored().isEmpty()
+                || node.replicas().stream()
+                        .anyMatch(replica -> replica.lastLog().index() > 0
+                                && replica.configuration().isMember(replica.node()))) {
             return Finding.DATA;
         }
         return node.isResponsive() && isUncertain(node) ? Finding.UNCONFIRMED : Finding.NO_DATA;

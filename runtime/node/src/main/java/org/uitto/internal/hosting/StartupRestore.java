@@ -40,14 +40,12 @@ public final class StartupRestore {
     private final ActorSystem<?> system;
     private final Platform platform;
     private final Config config;
-    
 
     private StartupRestore(NodeEnvironment environment) {
         this.environment = environment;
         this.system = environment.system();
         this.platform = Platform.of(system);
         this.config = system.settings().config();
-        
     }
 
     /**
@@ -174,5 +172,4 @@ public final class StartupRestore {
         return !isUnused(folderOf("uitto.log.journal").orElseThrow())
                 && !platform.join(StoredGroups.list(system, self)).orElseThrow().isEmpty();
     }
-
-    }
+}

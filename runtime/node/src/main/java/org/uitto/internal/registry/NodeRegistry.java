@@ -123,9 +123,11 @@ public final class NodeRegistry {
         return fingerprint;
     }
 
-    public synchronized boolean isAskedToRetire() { return isAskedToRetire; }
+    public synchronized boolean isAskedToRetire() {
+        return isAskedToRetire;
+    }
 
-public boolean isLoaded() {
+    public boolean isLoaded() {
         return isLoaded;
     }
 

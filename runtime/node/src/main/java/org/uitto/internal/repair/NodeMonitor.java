@@ -215,7 +215,8 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
             boolean isTrusted =
                     members.containsValue(address) || settings.contacts().contains(address);
             client.ping(address, registry.fingerprint(), RegistryClient.TIMEOUT)
-                    .thenAccept(reply -> hosting.clusterNameCheck().ifAdmitted(address, () -> actor.execute(() -> onReply(address, isTrusted, reply))));
+                    .thenAccept(reply -> hosting.clusterNameCheck()
+                            .ifAdmitted(address, () -> actor.execute(() -> onReply(address, isTrusted, reply))));
         }
     }
 

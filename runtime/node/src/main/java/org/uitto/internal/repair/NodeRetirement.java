@@ -74,7 +74,7 @@ public final class NodeRetirement {
 
     private Optional<Deadline> deletionDeadline = Optional.empty();
     private boolean isStarted;
-private String lastReason = "";
+    private String lastReason = "";
 
     public NodeRetirement(
             ActorSystem<?> system,
@@ -106,39 +106,48 @@ private String lastReason = "";
         ping(client.allAddresses());
         requireKnownNodes();
         Deadline refusal = Deadline.in(system, REFUSAL_DELAY);
-        String reason = Retry.unlimited(PAUSE).blockUntil(platform, () -> reportedRound(deadline),
- outcome -> outcome.isEmpty() || (isStarted ? deadline : refusal).isExpired() || system.getWhenTerminated().toCompletableFuture().isDone());
-if (reason.isEmpty()) {
-return Done.getInstance();
-}
-throw new IllegalStateException(isStarted
- ? "Nodes " + leaving + " are still retiring, and must keep running. " + reason + " Run \"nodes retire\" again, or end it with --cancel."
- : "Refused, and nothing has changed: " + reason);
-}
+        String reason = Retry.unlimited(PAUSE)
+                .blockUntil(
+                        platform,
+                        () -> reportedRound(deadline),
+                        outcome -> outcome.isEmpty()
+                                || (isStarted ? deadline : refusal).isExpired()
+                                || system.getWhenTerminated()
+                                        .toCompletableFuture()
+                                        .isDone());
+        if (reason.isEmpty()) {
+            return Done.getInstance();
+        }
+        throw new IllegalStateException(
+                isStarted
+                        ? "Nodes " + leaving + " are still retiring, and must keep running. " + reason
+                                + " Run \"nodes retire\" again, or end it with --cancel."
+                        : "Refused, and nothing has changed: " + reason);
+    }
 
-private String reportedRound(Deadline deadline) {
-String reason;
-try {
-reason = round(deadline);
-} catch (CompletionException e) {
-reason = "A node stopped replying.";
-}
-if (isStarted && !reason.isEmpty() && !reason.equals(lastReason) && !deadline.isExpired()) {
-progress.accept(reason);
-}
-lastReason = reason;
-return reason;
-}
+    private String reportedRound(Deadline deadline) {
+        String reason;
+        try {
+            reason = round(deadline);
+        } catch (CompletionException e) {
+            reason = "A node stopped replying.";
+        }
+        if (isStarted && !reason.isEmpty() && !reason.equals(lastReason) && !deadline.isExpired()) {
+            progress.accept(reason);
+        }
+        lastReason = reason;
+        return reason;
+    }
 
-private Census census(Collection<String> addresses, CensusScope scope) {
-return platform.join(admin.census().take(addresses, scope, timeout));
-}
+    private Census census(Collection<String> addresses, CensusScope scope) {
+        return platform.join(admin.census().take(addresses, scope, timeout));
+    }
 
-private static List<String> addressesOf(List<NodeHealth> nodes) {
-return nodes.stream().map(node -> node.record().address()).toList();
-}
+    private static List<String> addressesOf(List<NodeHealth> nodes) {
+        return nodes.stream().map(node -> node.record().address()).toList();
+    }
 
-private void ping(List<String> addresses) {
+    private void ping(List<String> addresses) {
         reports = platform.join(client.reports(addresses, timeout));
         known = known.merge(RegistryClient.merged(reports));
     }
@@ -157,10 +166,10 @@ private void ping(List<String> addresses) {
     }
 
     private Stream<Integer> versionsOf(Collection<String> addresses) {
-return census(addresses, CensusScope.NODES).nodes().values().stream().map(NodeCensus::version);
-}
+        return census(addresses, CensusScope.NODES).nodes().values().stream().map(NodeCensus::version);
+    }
 
-/** Returns the reason why the nodes cannot be stopped yet; empty if they can. */
+    /** Returns the reason why the nodes cannot be stopped yet; empty if they can. */
     private String round(Deadline deadline) {
         List<NodeHealth> nodes = nodes();
         Map<NodeId, List<ReplicaSummary>> replicas = new TreeMap<>();
@@ -172,7 +181,7 @@ return census(addresses, CensusScope.NODES).nodes().values().stream().map(NodeCe
             return plan.activity().reason();
         } else if (!isStarted
                 && versionsOf(addressesOf(responsive(nodes))).anyMatch(version -> version < ProtocolVersion.FIFTH)) {
-return "Not all nodes use protocol version 5. Run \"upgrade\".";
+            return "Not all nodes use protocol version 5. Run \"upgrade\".";
         }
         Optional<String> unmovable = responsive(nodes).stream()
                 .filter(node -> leaving.contains(node.id()))
@@ -205,11 +214,12 @@ return "Not all nodes use protocol version 5. Run \"upgrade\".";
                 summaries.forEach(replica -> (host.equals(node.id()) ? own : elsewhere).add(replica.group())));
         elsewhere.removeAll(own);
         String address = node.record().address();
-CensusScope scope = CensusScope.ALL.naming(elsewhere).withKnownVersion(ProtocolVersion.FIFTH);
-return NodeRetirementRules.unmovableData(node.id(), census(List.of(address), scope).node(address), own, elsewhere);
-}
+        CensusScope scope = CensusScope.ALL.naming(elsewhere).withKnownVersion(ProtocolVersion.FIFTH);
+        return NodeRetirementRules.unmovableData(
+                node.id(), census(List.of(address), scope).node(address), own, elsewhere);
+    }
 
-private List<NodeHealth> nodes() {
+    private List<NodeHealth> nodes() {
         ping(known.current().map(NodeRecord::address).toList());
         return known.current()
                 .map(node -> {
@@ -278,20 +288,20 @@ private List<NodeHealth> nodes() {
     /** A node that may still have data of entities is not disposed, so that erasures wait for it. */
     private String finish(List<NodeHealth> nodes) {
         Census census = census(addressesOf(responsive(nodes)), CensusScope.STARTED);
-Optional<String> need = NodeRetirementRules.remainingNeed(census, leaving);
-if (need.isPresent()) {
-return need.get();
-}
-Set<NodeId> emptied = new HashSet<>();
-boolean isDeleting = false;
-for (NodeHealth node : responsive(nodes)) {
-NodeCensus found = census.node(node.record().address());
-isDeleting |= leaving.contains(node.id()) && NodeRetirementRules.isDeleting(found);
-if (!NodeRetirementRules.mayHaveEntities(found)) {
-emptied.add(node.id());
-}
-}
-deletionDeadline = deletionDeadline.or(() -> Optional.of(Deadline.in(system, DELETION_TIMEOUT)));
+        Optional<String> need = NodeRetirementRules.remainingNeed(census, leaving);
+        if (need.isPresent()) {
+            return need.get();
+        }
+        Set<NodeId> emptied = new HashSet<>();
+        boolean isDeleting = false;
+        for (NodeHealth node : responsive(nodes)) {
+            NodeCensus found = census.node(node.record().address());
+            isDeleting |= leaving.contains(node.id()) && NodeRetirementRules.isDeleting(found);
+            if (!NodeRetirementRules.mayHaveEntities(found)) {
+                emptied.add(node.id());
+            }
+        }
+        deletionDeadline = deletionDeadline.or(() -> Optional.of(Deadline.in(system, DELETION_TIMEOUT)));
         if (isDeleting && !deletionDeadline.orElseThrow().isExpired()) {
             return "Waiting for " + leaving + " to delete their data.";
         }
@@ -312,5 +322,4 @@ deletionDeadline = deletionDeadline.or(() -> Optional.of(Deadline.in(system, DEL
                         + node + "\"."));
         return failure.orElse("");
     }
-
-    }
+}

@@ -34,9 +34,10 @@ final class NodeRetirementRules {
             return Optional.of("Node " + id + " has data of " + names + ", which it does not run. Start it with a"
                     + " release that has them or, if the application no longer needs them, run \"retire\" for each.");
         } else if (node.others().isUnknownBecause(Uncertainty.JOURNAL_CANNOT_LIST)) {
-            return Optional.of("The journal plugin of node " + id + " cannot list its groups, so it may have data that no"
-                    + " node runs. Check that the nodes run every entity type and actor that you still need. Then stop the node,"
-                    + " and run \"nodes retire\" again. To keep all replicas running, move its groups with \"members replace\" first.");
+            return Optional.of(
+                    "The journal plugin of node " + id + " cannot list its groups, so it may have data that no"
+                            + " node runs. Check that the nodes run every entity type and actor that you still need. Then stop the node,"
+                            + " and run \"nodes retire\" again. To keep all replicas running, move its groups with \"members replace\" first.");
         }
         return node.others().uncertainty().map(reason -> reason.describe(node.address()) + ".");
     }
@@ -46,8 +47,10 @@ final class NodeRetirementRules {
         for (NodeCensus node : census.nodes().values()) {
             if (!node.isResponsive()) {
                 return Optional.of(Uncertainty.NODE_UNRESPONSIVE.describe(node.address()) + ".");
-            } else if (node.unresponsiveGroups().stream().anyMatch(group -> census.leaderOf(group).isEmpty())) {
-                return Optional.of(Uncertainty.REPLICA_UNRESPONSIVE.describe(node.address()) + ", and may be a leader.");
+            } else if (node.unresponsiveGroups().stream()
+                    .anyMatch(group -> census.leaderOf(group).isEmpty())) {
+                return Optional.of(
+                        Uncertainty.REPLICA_UNRESPONSIVE.describe(node.address()) + ", and may be a leader.");
             } else if (node.replicas().stream().anyMatch(replica -> mayNeed(replica, leaving))) {
                 return Optional.of("The last membership change is not committed yet.");
             }
@@ -63,12 +66,15 @@ final class NodeRetirementRules {
     }
 
     static boolean mayHaveEntities(NodeCensus node) {
-        return node.groups(GroupCopy::mayHaveData).stream().anyMatch(group -> SliceOwners.typeOf(group.value()).isPresent());
+        return node.groups(GroupCopy::mayHaveData).stream()
+                .anyMatch(group -> SliceOwners.typeOf(group.value()).isPresent());
     }
 
     /** Returns whether a retiring node has yet to delete data. One of release 0.5 keeps that of its single actors. */
     static boolean isDeleting(NodeCensus node) {
         boolean keepsActors = node.replicas().stream().anyMatch(replica -> replica.version() <= ProtocolVersion.FIFTH);
-        return keepsActors ? mayHaveEntities(node) : !node.groups(GroupCopy::mayHaveData).isEmpty();
+        return keepsActors
+                ? mayHaveEntities(node)
+                : !node.groups(GroupCopy::mayHaveData).isEmpty();
     }
 }

@@ -28,8 +28,10 @@ public final class RetirementKryoRegistrar implements KryoRegistrar {
                         WireFormat.ref(registrations.actorRefs())));
         registrations.register(
                 Report.class, 693, fields(Report.class, NODE, GROUP.list(registrations.limits(), 1), TEXT.optional()));
-        registrations.register(GetClusterName.class, 697, fields(GetClusterName.class, WireFormat.ref(registrations.actorRefs())));
-registrations.register(ListStoredGroups.class,
+        registrations.register(
+                GetClusterName.class, 697, fields(GetClusterName.class, WireFormat.ref(registrations.actorRefs())));
+        registrations.register(
+                ListStoredGroups.class,
                 696,
                 fields(
                         ListStoredGroups.class,

@@ -50,7 +50,7 @@ public record RetirementOperation(
         Duration timeout) {
     private static final Retry WHILE_STARTING = new Retry(Duration.ofMillis(100), Duration.ofSeconds(2));
 
-public RetirementOperation {
+    public RetirementOperation {
         if (!SliceOwners.firstGroupOf(name).equals(name)) {
             throw new IllegalArgumentException(
                     name + " is only one group of an entity type. To retire the whole type, name "
@@ -95,49 +95,64 @@ public RetirementOperation {
     }
 
     /** Takes a census of all nodes, and fails unless it permits the retirement. */
-private CompletionStage<Census> survey() {
-CensusTaker taker = search.adminClient().census();
-return registry.possibleHolders(timeout)
- .thenCompose(nodes -> WHILE_STARTING.until(system,
-   () -> taker.take(nodes, Census::currentMemberAddresses, CensusScope.STARTED, timeout),
-   census -> census.responsive().stream().noneMatch(NodeCensus::isStarting)))
- .thenApply(census -> {
-   refusal(census, name).ifPresent(reason -> { throw new IllegalStateException(reason); });
-   census.nodes().forEach((address, node) -> node.started().forEach(group -> search.contacts().apply(group).learn(List.of(address))));
-   return census;
- });
-}
+    private CompletionStage<Census> survey() {
+        CensusTaker taker = search.adminClient().census();
+        return registry.possibleHolders(timeout)
+                .thenCompose(nodes -> WHILE_STARTING.until(
+                        system,
+                        () -> taker.take(nodes, Census::currentMemberAddresses, CensusScope.STARTED, timeout),
+                        census -> census.responsive().stream().noneMatch(NodeCensus::isStarting)))
+                .thenApply(census -> {
+                    refusal(census, name).ifPresent(reason -> {
+                        throw new IllegalStateException(reason);
+                    });
+                    census.nodes()
+                            .forEach((address, node) -> node.started()
+                                    .forEach(group ->
+                                            search.contacts().apply(group).learn(List.of(address))));
+                    return census;
+                });
+    }
 
-/** Returns why {@code name} cannot be retired now. Every node must be able to delete it, and every group to forget it. */
-static Optional<String> refusal(Census census, GroupId name) {
-return census.nodes().values().stream().flatMap(node -> refusal(node, name).stream()).findFirst()
- .or(() -> census.started().stream().filter(group -> census.leaderOf(group).isEmpty()).findFirst()
-   .map(group -> "Group " + group + " has no leader, and may have messages for " + name + ". See \"status\"."));
-}
+    /** Returns why {@code name} cannot be retired now. Every node must be able to delete it, and every group to forget it. */
+    static Optional<String> refusal(Census census, GroupId name) {
+        return census.nodes().values().stream()
+                .flatMap(node -> refusal(node, name).stream())
+                .findFirst()
+                .or(() -> census.started().stream()
+                        .filter(group -> census.leaderOf(group).isEmpty())
+                        .findFirst()
+                        .map(group -> "Group " + group + " has no leader, and may have messages for " + name
+                                + ". See \"status\"."));
+    }
 
-private static Optional<String> refusal(NodeCensus node, GroupId name) {
-if (!node.isResponsive()) {
- return Optional.of(Uncertainty.NODE_UNRESPONSIVE.describe(node.address()) + ", and may host " + name + " or have its data. Start it or, if it is gone permanently, run \"nodes forget\".");
-} else if (node.started().stream().map(SliceOwners::firstGroupOf).anyMatch(name::equals)) {
- return Optional.of("The node at " + node.address() + " still hosts " + name + ". First deploy a release without it to all nodes.");
-} else if (node.isStarting()) {
- return Optional.of(Uncertainty.NODE_STARTING.describe(node.address()) + ". Retry.");
-} else if (node.version() < ProtocolVersion.FIFTH) {
- return Optional.of("Retiring needs protocol version 5, which the node at " + node.address() + " does not use. Update all nodes, then run \"upgrade\"; see docs/operate/upgrade.md.");
-}
-return Optional.empty();
-}
+    private static Optional<String> refusal(NodeCensus node, GroupId name) {
+        if (!node.isResponsive()) {
+            return Optional.of(Uncertainty.NODE_UNRESPONSIVE.describe(node.address()) + ", and may host " + name
+                    + " or have its data. Start it or, if it is gone permanently, run \"nodes forget\".");
+        } else if (node.started().stream().map(SliceOwners::firstGroupOf).anyMatch(name::equals)) {
+            return Optional.of("The node at " + node.address() + " still hosts " + name
+                    + ". First deploy a release without it to all nodes.");
+        } else if (node.isStarting()) {
+            return Optional.of(Uncertainty.NODE_STARTING.describe(node.address()) + ". Retry.");
+        } else if (node.version() < ProtocolVersion.FIFTH) {
+            return Optional.of("Retiring needs protocol version 5, which the node at " + node.address()
+                    + " does not use. Update all nodes, then run \"upgrade\"; see docs/operate/upgrade.md.");
+        }
+        return Optional.empty();
+    }
 
-private CompletionStage<Map<String, List<String>>> inNodes(Census cluster, Step step) {
-        return StageResults.byKey(cluster.nodes().keySet(), node -> ask(node, step)).thenApply(reports -> {
-            Map<String, List<String>> byNode = new TreeMap<>();
-            reports.values().stream()
-                    .filter(report -> !report.groups().isEmpty())
-                    .forEach(report -> byNode.put(
-                            report.node().value(),
-                            report.groups().stream().map(GroupId::value).toList()));
-            return byNode;
-        });
+    private CompletionStage<Map<String, List<String>>> inNodes(Census cluster, Step step) {
+        return StageResults.byKey(cluster.nodes().keySet(), node -> ask(node, step))
+                .thenApply(reports -> {
+                    Map<String, List<String>> byNode = new TreeMap<>();
+                    reports.values().stream()
+                            .filter(report -> !report.groups().isEmpty())
+                            .forEach(report -> byNode.put(
+                                    report.node().value(),
+                                    report.groups().stream().map(GroupId::value).toList()));
+                    return byNode;
+                });
     }
 
     private CompletionStage<Report> ask(String node, Step step) {

@@ -41,7 +41,8 @@ import org.uitto.role.LogStatus;
 
 /** Tests the findings for each way in which a node can reply. */
 class CensusTest {
-    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString("pekko.library-extensions = []"));
+    private static final ActorTestKit KIT =
+            ActorTestKit.create(ConfigFactory.parseString("pekko.library-extensions = []"));
     private static final GroupId ONE = new GroupId("one");
     private static final GroupId TWO = new GroupId("two");
     private static final GroupId THREE = new GroupId("three");
@@ -59,16 +60,39 @@ class CensusTest {
 
         @Override
         public CompletionStage<Groups> directory(String address, Duration timeout) {
-            return address.equals("a:1") ? completedFuture(new Groups(List.copyOf(started.keySet()), false, version)) : failedFuture(new TimeoutException());
+            return address.equals("a:1")
+                    ? completedFuture(new Groups(List.copyOf(started.keySet()), false, version))
+                    : failedFuture(new TimeoutException());
         }
 
         @Override
-        public CompletionStage<ReplicaStatus> status(GroupId group, String address, boolean withDigest, Duration timeout) {
-            Configuration members = Configuration.of(Map.of(new NodeId("a"), Member.at("a:1"), new NodeId("b"), Member.at("b:1"))).withVersion(2);
-            return completedFuture(started.getOrDefault(group, Optional.empty())).thenApply(role -> new ReplicaStatus(
-                new GroupStatus(group, new NodeId("a"), 1, role.orElseThrow(), 1, Optional.empty(), Optional.empty(),
-                    new LogStatus(LogPosition.ZERO, LogPosition.ZERO, 0, 0, Optional.empty(), 0, 0), new DiskStatus(0, 0, 0),
-                    members, 1, List.of(), Optional.empty(), false, Optional.empty()), 0, false, 0, ""));
+        public CompletionStage<ReplicaStatus> status(
+                GroupId group, String address, boolean withDigest, Duration timeout) {
+            Configuration members = Configuration.of(
+                            Map.of(new NodeId("a"), Member.at("a:1"), new NodeId("b"), Member.at("b:1")))
+                    .speaking(2);
+            return completedFuture(started.getOrDefault(group, Optional.empty()))
+                    .thenApply(role -> new ReplicaStatus(
+                            new GroupStatus(
+                                    group,
+                                    new NodeId("a"),
+                                    1,
+                                    role.orElseThrow(),
+                                    1,
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    new LogStatus(LogPosition.ZERO, LogPosition.ZERO, 0, 0, Optional.empty(), 0, 0),
+                                    new DiskStatus(0, 0, 0),
+                                    members,
+                                    1,
+                                    List.of(),
+                                    Optional.empty(),
+                                    false,
+                                    Optional.empty()),
+                            0,
+                            false,
+                            0,
+                            ""));
         }
 
         @Override
@@ -77,26 +101,42 @@ class CensusTest {
         }
 
         @Override
-        public CompletionStage<Groups> storedGroups(String address, List<GroupId> named, boolean includesUnstarted, Duration timeout) {
+        public CompletionStage<Groups> storedGroups(
+                String address, List<GroupId> named, boolean includesUnstarted, Duration timeout) {
             journalRequestCount++;
-            return completedFuture(named).thenRun(onJournalRequest).thenApply(done -> new Groups(stored.stream()
-                .filter(group -> named.contains(group) || (includesUnstarted && canList && !started.containsKey(group)))
-                .limit(MAX_GROUPS).toList(), includesUnstarted && !canList));
+            return completedFuture(named)
+                    .thenRun(onJournalRequest)
+                    .thenApply(done -> new Groups(
+                            stored.stream()
+                                    .filter(group -> named.contains(group)
+                                            || (includesUnstarted && canList && !started.containsKey(group)))
+                                    .limit(MAX_GROUPS)
+                                    .toList(),
+                            includesUnstarted && !canList));
         }
     }
 
     @AfterAll
-    static void stop() { KIT.shutdownTestKit(); }
+    static void stop() {
+        KIT.shutdownTestKit();
+    }
 
-    private static <T> T join(CompletionStage<T> stage) { return stage.toCompletableFuture().join(); }
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
 
     private Census take(CensusScope scope) {
-        return join(new CensusTaker(KIT.system(), node).take(List.of("a:1"), Census::memberAddresses, scope, Duration.ofSeconds(1)));
+        return join(new CensusTaker(KIT.system(), node)
+                .take(List.of("a:1"), Census::memberAddresses, scope, Duration.ofSeconds(1)));
     }
 
     private String findings(CensusScope scope) {
-        return Stream.of(ONE, TWO, THREE).map(take(scope).node("a:1")::copyOf)
-            .map(copy -> copy.uncertainty().map(Enum::name).orElse(copy.presence().name())).collect(Collectors.joining(" "));
+        return Stream.of(ONE, TWO, THREE)
+                .map(take(scope).node("a:1")::copyOf)
+                .map(copy -> copy.uncertainty()
+                        .map(Enum::name)
+                        .orElse(copy.presence().name()))
+                .collect(Collectors.joining(" "));
     }
 
     @Test
@@ -113,7 +153,8 @@ class CensusTest {
 
     @Test
     void aReplicaThatShowsNoLogMayHaveData() {
-        node.started.putAll(Map.of(ONE, Optional.of(Role.RECOVERING), TWO, Optional.of(Role.HALTED), THREE, Optional.empty()));
+        node.started.putAll(
+                Map.of(ONE, Optional.of(Role.RECOVERING), TWO, Optional.of(Role.HALTED), THREE, Optional.empty()));
 
         assertEquals("LOADING LOADING REPLICA_UNRESPONSIVE", findings(CensusScope.ALL));
         assertEquals(List.of(ONE, THREE, TWO), take(CensusScope.ALL).node("a:1").groups(GroupCopy::mayHaveData));
@@ -130,7 +171,9 @@ class CensusTest {
     @Test
     void aFailedJournalConfirmsNothing() {
         node.started.put(ONE, Optional.of(Role.LEADER));
-        node.onJournalRequest = () -> { throw new IllegalStateException("unreadable"); };
+        node.onJournalRequest = () -> {
+            throw new IllegalStateException("unreadable");
+        };
 
         assertEquals("RUNNING JOURNAL_UNRESPONSIVE JOURNAL_UNRESPONSIVE", findings(CensusScope.ALL));
     }
@@ -147,7 +190,9 @@ class CensusTest {
     void groupsBeyondOneReplyAreNotAbsent() {
         IntStream.range(0, 1_200).forEach(number -> node.stored.add(new GroupId("g" + number)));
 
-        assertTrue(node.stored.stream().map(take(CensusScope.ALL).node("a:1")::copyOf).allMatch(GroupCopy::mayHaveData));
+        assertTrue(node.stored.stream()
+                .map(take(CensusScope.ALL).node("a:1")::copyOf)
+                .allMatch(GroupCopy::mayHaveData));
         assertEquals(node.stored, take(CensusScope.ALL.naming(node.stored)).storedOnly());
     }
 
@@ -159,13 +204,15 @@ class CensusTest {
         assertEquals("RUNNING OLD_VERSION OLD_VERSION", findings(CensusScope.ALL));
         assertEquals(2, take(CensusScope.of(TWO)).node("a:1").version());
         assertEquals(0, node.journalRequestCount);
-        assertEquals(Optional.empty(), join(new CensusTaker(KIT.system(), node).clusterName("a:1", Duration.ofSeconds(1))));
+        assertEquals(
+                Optional.empty(), join(new CensusTaker(KIT.system(), node).clusterName("a:1", Duration.ofSeconds(1))));
     }
 
     @Test
     void aRetryOutlastsFailuresAndReturnsTheLatestResultAtItsLimit() {
         AtomicInteger count = new AtomicInteger();
-        Supplier<CompletionStage<Integer>> attempt = () -> count.incrementAndGet() <= 2 ? failedFuture(new TimeoutException()) : completedFuture(count.get());
+        Supplier<CompletionStage<Integer>> attempt = () ->
+                count.incrementAndGet() <= 2 ? failedFuture(new TimeoutException()) : completedFuture(count.get());
         Retry once = new Retry(Duration.ZERO, Duration.ZERO);
 
         assertThrows(CompletionException.class, () -> join(once.until(KIT.system(), attempt, value -> true)));

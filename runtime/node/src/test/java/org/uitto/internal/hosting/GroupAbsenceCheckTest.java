@@ -32,7 +32,11 @@ class GroupAbsenceCheckTest {
             assertEquals(
                     List.of(ClusterVersion.PENDING, ProtocolVersion.PRESENT),
                     List.of("old", "new").stream()
-                            .map(GroupId::new).map(group -> admin.census().node(cluster.contact("a"), CensusScope.of(group), Duration.ofSeconds(30)).thenApply(node -> GroupAbsenceCheck.acceptedVersion(node, group)).toCompletableFuture()
+                            .map(GroupId::new)
+                            .map(group -> admin.census()
+                                    .node(cluster.contact("a"), CensusScope.of(group), Duration.ofSeconds(30))
+                                    .thenApply(node -> GroupAbsenceCheck.acceptedVersion(node, group))
+                                    .toCompletableFuture()
                                     .join())
                             .toList());
         }

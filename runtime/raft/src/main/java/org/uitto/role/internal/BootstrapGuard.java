@@ -61,9 +61,12 @@ final class BootstrapGuard {
     /** Returns whether {@code envelope} is held back. It is delivered again if the guard opens. */
     boolean delays(PeerEnvelope envelope) {
         PeerMessage message = envelope.message();
-if (node.view().log().last().index() == 0 && !node.setup.transport().admits(envelope, () -> node.actor.getSelf().tell(envelope))) {
-return true;
-} else if (!couldBootstrap()) {
+        if (node.view().log().last().index() == 0
+                && !node.setup
+                        .transport()
+                        .admits(envelope, () -> node.actor.getSelf().tell(envelope))) {
+            return true;
+        } else if (!couldBootstrap()) {
             // A rejoining node's log starts with the initial members, so it would confirm their first start.
             return existsElsewhere
                     && message instanceof PeerMessage.Hello

@@ -72,9 +72,11 @@ public interface PeerTransport {
      *
      * @param redeliver runs on any thread if the result was false only because the sender had to be asked first
      */
-default boolean admits(PeerEnvelope envelope, Runnable redeliver) { return true; }
+    default boolean admits(PeerEnvelope envelope, Runnable redeliver) {
+        return true;
+    }
 
-/** Ends {@link #quiesce}. */
+    /** Ends {@link #quiesce}. */
     void wake();
 
     /** Sends {@code envelope} to {@code to}'s actor of the same group. */

@@ -339,7 +339,7 @@ public final class HandlerRunner<Command, Event, State> {
 
     /** Returns whether an entity in {@code state} is deleted. */
     @SuppressWarnings("unchecked") // A behavior implements it for its own state.
-public boolean isDeleted(@Nullable State state) {
+    public boolean isDeleted(@Nullable State state) {
         return state != null && isDeletable && ((FinalStateAware<State>) behavior).isDeleted(state);
     }
 

@@ -2,31 +2,22 @@ package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.DefaultSerializer;
 import java.io.File;
-import java.lang.reflect.Array;
-import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.TypeVariable;
-import java.lang.reflect.WildcardType;
 import java.net.URI;
 import java.time.MonthDay;
 import java.time.OffsetTime;
 import java.time.Year;
 import java.time.YearMonth;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Currency;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.ScalaClasses;
@@ -52,28 +43,6 @@ final class DeclaredClasses {
             URI.class,
             Year.class,
             YearMonth.class);
-
-    /** The classes in the declarations of a class's fields, and its permitted subclasses. */
-    private static final ClassValue<List<Class<?>>> PARTS = new ClassValue<>() {
-        @Override
-        protected List<Class<?>> computeValue(Class<?> type) {
-            Set<Type> parts = new LinkedHashSet<>();
-            if (!type.isEnum()) {
-                ClassFields.of(type).stream()
-                        .filter(ClassFields::isSerialized)
-                        .flatMap(ClassFields::declaredTypesOf)
-                        .forEach(declared -> collect(declared, parts));
-                parts.addAll(type.isSealed() ? List.of(type.getPermittedSubclasses()) : List.of());
-            }
-            if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
-                collect(type.getGenericSuperclass(), parts);
-            }
-            return parts.stream()
-                    .filter(Class.class::isInstance)
-                    .<Class<?>>map(part -> (Class<?>) part)
-                    .toList();
-        }
-    };
 
     private final RegistrationTable explicit;
     private final boolean searchesClassPath;
@@ -128,7 +97,7 @@ final class DeclaredClasses {
             boolean isBaseType = registered == null && Modifier.isAbstract(type.getModifiers());
             if (type.isArray()) {
                 visit(type.getComponentType());
-            } else if (!ClassFields.isJdk(type)
+            } else if (!ClassModel.isJdk(type)
                     && !isOfLibrary(type)
                     && (isNamed
                             || isBaseType
@@ -144,31 +113,11 @@ final class DeclaredClasses {
     }
 
     private void visitParts(Class<?> type) {
-        PARTS.get(type).forEach(this::visit);
+        ClassModel.of(type).declaredClasses().toList().forEach(this::visit);
         if (searchesClassPath && !type.isSealed() && !type.isEnum() && Modifier.isAbstract(type.getModifiers())) {
             ClassPathIndex.subtypesOf(type, type.getClassLoader()).stream()
                     .filter(Product.class::isAssignableFrom)
                     .forEach(this::visit);
-        }
-    }
-
-    private static void collect(Type type, Set<Type> parts) {
-        if (!parts.add(type)) {
-            return;
-        }
-        if (type instanceof ParameterizedType generic) {
-            collect(generic.getRawType(), parts);
-            Arrays.stream(generic.getActualTypeArguments()).forEach(argument -> collect(argument, parts));
-        } else if (type instanceof WildcardType wildcard) {
-            Arrays.stream(wildcard.getUpperBounds()).forEach(bound -> collect(bound, parts));
-            Arrays.stream(wildcard.getLowerBounds()).forEach(bound -> collect(bound, parts));
-        } else if (type instanceof TypeVariable<?> variable) {
-            Arrays.stream(variable.getBounds()).forEach(bound -> collect(bound, parts));
-        } else if (type instanceof GenericArrayType array) {
-            collect(array.getGenericComponentType(), parts);
-            if (array.getGenericComponentType() instanceof ParameterizedType generic) {
-                parts.add(Array.newInstance((Class<?>) generic.getRawType(), 0).getClass());
-            }
         }
     }
 }

@@ -5,13 +5,12 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.CanonicalForm;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.CollectionContents;
 import org.uitto.kryo.internal.HashCodes;
 import org.uitto.kryo.internal.ThirdPartyCollectionType;
@@ -70,9 +69,8 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
         if (Collection.class.isAssignableFrom(type)) {
             return !type.getName().startsWith("org.pcollections.");
         }
-        return ClassFields.of(type).stream()
-                .noneMatch(field -> Modifier.isTransient(field.getModifiers())
-                        && !field.getType().isPrimitive());
+        return ClassModel.of(type).fields().stream()
+                .noneMatch(field -> field.isTransient() && !field.type().isPrimitive());
     }
 
     @Override

@@ -26,7 +26,6 @@ import org.uitto.kryo.internal.jackson.JacksonCache;
 import org.uitto.kryo.internal.jackson.JacksonMigrations;
 import org.uitto.kryo.internal.jackson.JacksonMigrations.Format;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
-import org.uitto.kryo.internal.jackson.LosslessRecords;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -46,7 +45,7 @@ public final class SerializerBindings {
     private final boolean prefersBindings;
     private final Set<String> unchecked;
     private final Map<Class<?>, Optional<Serializer>> delegates = new ConcurrentHashMap<>();
-    private final LosslessRecords lossless;
+
     private final JacksonCache jackson = new JacksonCache();
     private final JacksonMigrations migrations;
 
@@ -60,7 +59,7 @@ public final class SerializerBindings {
         this.versions = versions;
         this.system = system;
         this.table = table;
-        this.lossless = new LosslessRecords(system);
+
         this.migrations = new JacksonMigrations(system, versions);
         this.prefersBindings = system.settings().config().getBoolean("uitto.kryo.prefer-bindings");
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
@@ -123,9 +122,15 @@ public final class SerializerBindings {
         return Serialization$.MODULE$.withTransportInformation(system, () -> serializer.toBinary(value));
     }
 
-    /** See {@link LosslessRecords#includes}. */
+    /**
+     * Returns false, because no round trip is assumed to be lossless.
+     *
+     * @deprecated read the value back with {@link #toBinary} and {@link #fromBinary}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public boolean isLossless(Serializer serializer, Object value, boolean allowsRefs) {
-        return lossless.includes(serializer, value, allowsRefs);
+        return false;
     }
 
     /** Returns the manifest with which {@code serializer} writes {@code value}. */

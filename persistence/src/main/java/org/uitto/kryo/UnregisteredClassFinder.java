@@ -1,12 +1,7 @@
 package org.uitto.kryo;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -18,7 +13,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.ReferencedClasses;
 import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -40,7 +36,7 @@ public final class UnregisteredClassFinder {
         STANDALONE
     }
 
-    private record Visit(Type type, Position position) {}
+    private record Visit(Class<?> type, Position position) {}
 
     private final SchemaRegistry schemas;
     private final SerializerBindings bindings;
@@ -71,7 +67,7 @@ public final class UnregisteredClassFinder {
 
     /** Visits the declared types of values at {@code position}. */
     public UnregisteredClassFinder visit(Collection<? extends Type> types, Position position) {
-        types.forEach(type -> visit(type, position));
+        types.forEach(type -> visitType(DeclaredType.of(type), position));
         return this;
     }
 
@@ -80,41 +76,36 @@ public final class UnregisteredClassFinder {
         for (int before = -1; candidates != null && before != seen.size(); ) {
             before = seen.size();
             for (Visit each : List.copyOf(open)) {
-                visit(candidates.subclassesOf((Class<?>) each.type()), each.position());
+                visit(candidates.subclassesOf(each.type()), each.position());
             }
         }
         return unregistered.isEmpty() ? Optional.empty() : Optional.of(hints.hintFor(unregistered));
     }
 
-    private void visit(Type type, Position position) {
-        if (!seen.add(new Visit(type, position))) {
-            return;
-        }
-        if (type instanceof Class<?> plain) {
-            visitClass(plain, position);
-        } else if (type instanceof ParameterizedType generic) {
-            visitGeneric((Class<?>) generic.getRawType(), List.of(generic.getActualTypeArguments()), position);
-        } else if (type instanceof WildcardType wildcard) {
-            visit(List.of(wildcard.getUpperBounds()), position);
-        } else if (type instanceof GenericArrayType array) {
-            visit(array.getGenericComponentType(), Position.NESTED);
+    private void visitType(DeclaredType type, Position position) {
+        Class<?> raw = type.raw();
+        List<DeclaredType> arguments = type.arguments();
+        if (arguments.isEmpty()) {
+            visitClass(raw, position);
+        } else if (ActorRef.class.isAssignableFrom(raw)) { // A reference does not contain the actor's messages.
+            visitAll(candidates == null ? List.of() : arguments, Position.STANDALONE);
+        } else if (position != Position.NESTED
+                && (raw == Optional.class || raw == Option.class || raw == StatusReply.class)) {
+            visitAll(arguments, position);
+        } else if (raw.isArray() && raw.getComponentType().getTypeParameters().length > 0) {
+            visitAll(arguments, Position.NESTED);
+        } else {
+            visitClass(raw, position);
+            visitAll(isBound(raw, position) ? List.of() : arguments, Position.NESTED);
         }
     }
 
-    private void visitGeneric(Class<?> raw, List<Type> arguments, Position position) {
-        if (ActorRef.class.isAssignableFrom(raw)) { // A reference does not contain the actor's messages.
-            visit(candidates == null ? List.of() : arguments, Position.STANDALONE);
-        } else if (position != Position.NESTED
-                && (raw == Optional.class || raw == Option.class || raw == StatusReply.class)) {
-            visit(arguments, position);
-        } else {
-            visit(raw, position);
-            visit(isBound(raw, position) ? List.of() : arguments, Position.NESTED);
-        }
+    private void visitAll(List<DeclaredType> types, Position position) {
+        types.forEach(type -> visitType(type, position));
     }
 
     private void visitClass(Class<?> type, Position position) {
-        if (type.isPrimitive()) {
+        if (type.isPrimitive() || !seen.add(new Visit(type, position))) {
             return;
         }
         RegisteredType registered = schemas.table().of(type);
@@ -140,9 +131,6 @@ public final class UnregisteredClassFinder {
             }
             visitFields(type); // So that all missing classes are reported at once.
         }
-        if (type.isArray()) {
-            visit(type.getComponentType(), Position.NESTED);
-        }
     }
 
     private boolean isBound(Class<?> type, Position position) {
@@ -165,20 +153,8 @@ public final class UnregisteredClassFinder {
     }
 
     private void visitFields(Class<?> type) {
-        if (type.isRecord()) {
-            for (RecordComponent component : type.getRecordComponents()) {
-                visit(component.getGenericType(), Position.NESTED);
-            }
-        } else if (!type.isEnum() && !type.isArray() && !type.getName().startsWith("java.")) {
-            for (Class<?> holder = type; holder != null && holder != Object.class; holder = holder.getSuperclass()) {
-                for (Field field : holder.getDeclaredFields()) {
-                    if (!Modifier.isStatic(field.getModifiers())
-                            && ClassFields.isSerialized(field)
-                            && !ScalaClasses.isLazyVal(field)) {
-                        visit(field.getGenericType(), Position.NESTED);
-                    }
-                }
-            }
+        if (!type.isEnum()) {
+            ClassModel.of(type).serializedFields().forEach(field -> visitType(field.declaredType(), Position.NESTED));
         }
     }
 }

@@ -10,7 +10,8 @@ import org.apache.pekko.pattern.StatusReply
 import org.apache.pekko.util.Timeout
 import org.uitto.Raft
 import org.uitto.kryo.KryoCodec
-import org.uitto.replicated.internal.copy.{DeclaredType, DeepCopy}
+import org.uitto.kryo.internal.DeclaredType
+import org.uitto.replicated.internal.copy.DeepCopy
 import org.uitto.scaladsl.ClusterSharding
 import org.uitto.testkit.persistence.EventSourcedBehaviorTestKit
 import scala.concurrent.{Await, Future}

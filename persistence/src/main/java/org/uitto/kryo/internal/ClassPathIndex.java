@@ -67,7 +67,7 @@ public final class ClassPathIndex {
 
     /** Returns whether a class belongs to the JDK or to a well-known library. */
     public static boolean isLibraryClass(Class<?> type) {
-        return ClassFields.isJdk(type) || isLibraryPath(type.getName().replace('.', '/'));
+        return ClassModel.isJdk(type) || isLibraryPath(type.getName().replace('.', '/'));
     }
 
     /** Returns whether the classes next to {@code type} are certain to be found, without searching for them. */

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +57,7 @@ public record CollectionContents(
             return sequence(Arrays.asList(array));
         } else if (value instanceof AtomicReference<?> reference) {
             return sequence(Collections.singletonList(reference.get()));
-        } else if (value instanceof Map.Entry<?, ?> entry && ClassFields.isJdk(value.getClass())) {
+        } else if (value instanceof Map.Entry<?, ?> entry && ClassModel.isJdk(value.getClass())) {
             return sequence(Arrays.asList(entry.getKey(), entry.getValue()));
         }
         return null;
@@ -80,6 +81,17 @@ public record CollectionContents(
     /** Returns the key of an item of a map, and any other item itself. */
     public @Nullable Object keyOf(Object item) {
         return isMap ? ((Map.Entry<?, ?>) item).getKey() : item;
+    }
+
+    /** Adds the elements, or the keys and values in turn, until {@code parts} has about {@code maxSize} elements. */
+    void addPartsTo(List<Object> parts, int maxSize) {
+        for (Iterator<?> rest = items.iterator(); parts.size() < maxSize && rest.hasNext(); ) {
+            Object item = rest.next();
+            parts.add(keyOf(item));
+            if (isMap) {
+                parts.add(((Map.Entry<?, ?>) item).getValue());
+            }
+        }
     }
 
     /** Copies the items to a list. */

@@ -1,6 +1,5 @@
 package org.uitto.kryo.internal;
 
-import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
 /** Finds values whose hash code may differ between JVMs: enums, arrays, objects without {@code hashCode}, and what holds them. */
@@ -44,8 +43,8 @@ public final class HashCodes {
             }
             return true;
         }
-        for (Field field : ClassFields.of(value.getClass())) {
-            if (ClassFields.isSerialized(field) && !isStable(ClassFields.read(field, value), depth - 1)) {
+        for (FieldModel field : ClassModel.of(value.getClass()).fields()) {
+            if (field.isSerialized() && !isStable(field.read(value), depth - 1)) {
                 return false;
             }
         }
@@ -53,6 +52,6 @@ public final class HashCodes {
     }
 
     private static boolean hasIdentityHash(Class<?> type) {
-        return !ClassFields.overrides(type, "hashCode");
+        return !ClassModel.of(type).overrides("hashCode");
     }
 }

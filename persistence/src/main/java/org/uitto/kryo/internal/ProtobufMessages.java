@@ -1,9 +1,7 @@
 package org.uitto.kryo.internal;
 
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Access to Protobuf's Java classes, whose fields include caches. They are recognized by name, because Protobuf is no dependency. */
@@ -18,7 +16,7 @@ public final class ProtobufMessages {
                     && Set.of("MessageLite", "ByteString").contains(type.getSimpleName())) {
                 return Optional.of(type);
             }
-            return Stream.concat(Stream.ofNullable(type.getSuperclass()), Arrays.stream(type.getInterfaces()))
+            return ClassModel.supertypesOf(type)
                     .flatMap(supertype -> get(supertype).stream())
                     .findFirst();
         }

@@ -21,7 +21,7 @@ public final class ReferencedClasses {
 
     /** Returns whether the class belongs to none of the JDK, Scala and Pekko. */
     public static boolean isApplicationClass(Class<?> type) {
-        return !ClassFields.isJdk(type) && isApplicationName(type.getName());
+        return !ClassModel.isJdk(type) && isApplicationName(type.getName());
     }
 
     private static boolean isApplicationName(String name) {

@@ -1,9 +1,6 @@
 package org.uitto.kryo.internal;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +41,7 @@ public final class RoundTripCandidateFinder {
     private final Predicate<Class<?>> isOpaque;
     private final Predicate<Class<?>> isWatched;
     private final int maxDepth;
-    private final Site root = new Site(Object.class, 0);
+    private final Site root = new Site(DeclaredType.UNKNOWN, 0);
     private final Map<Class<?>, FieldSite[]> fieldSites = new HashMap<>();
     private final List<Entry> pending = new ArrayList<>();
     private int allowance;
@@ -64,17 +61,17 @@ public final class RoundTripCandidateFinder {
         this.maxDepth = Math.min(maxDepth, MAX_DEPTH) - DEPTH_MARGIN;
     }
 
-    private record FieldSite(Field field, Site site, boolean isSkipped) {}
+    private record FieldSite(FieldModel field, Site site, boolean isSkipped) {}
 
     private static final class Site {
-        final Type declared;
+        final DeclaredType declared;
         final int nesting;
         final Map<Class<?>, Entry> entries = new HashMap<>(2);
 
         @Nullable
         Entry latest;
 
-        Site(Type declared, int nesting) {
+        Site(DeclaredType declared, int nesting) {
             this.declared = declared;
             this.nesting = nesting;
         }
@@ -213,7 +210,7 @@ public final class RoundTripCandidateFinder {
     }
 
     private void visitField(FieldSite field, Object owner, int depth) {
-        Object value = ClassFields.read(field.field(), owner);
+        Object value = field.field().read(owner);
         if (value == null) {
             return;
         } else if (!field.isSkipped()) {
@@ -271,8 +268,7 @@ public final class RoundTripCandidateFinder {
             entry = site.entries.computeIfAbsent(value.getClass(), type -> {
                 Entry added = newEntry(site, value);
                 added.isWatched = isWatched.test(type)
-                        || Arrays.stream(added.parts)
-                                .anyMatch(part -> part.declared instanceof Class<?> item && isWatched.test(item));
+                        || Arrays.stream(added.parts).anyMatch(part -> isWatched.test(part.declared.raw()));
                 return added;
             });
             site.latest = entry;
@@ -293,35 +289,34 @@ public final class RoundTripCandidateFinder {
         if (contents == null) {
             return new Entry(type, fields, new Site[0], fields.length == 0, false);
         }
-        int argumentCount = contents.isMap() ? 2 : 1;
-        Type[] arguments = site.declared instanceof ParameterizedType generic
-                        && generic.getActualTypeArguments().length == argumentCount
-                ? generic.getActualTypeArguments()
-                : new Type[] {Object.class, Object.class};
-        Site keys = partOf(site, arguments[0]);
-        Site[] parts = {partOf(site, Object.class), keys, contents.isMap() ? partOf(site, arguments[1]) : keys};
+        List<DeclaredType> arguments = contents.isMap()
+                ? List.of(site.declared.argument(0, 2), site.declared.argument(1, 2))
+                : List.of(site.declared.argument(0, 1));
+        Site keys = partOf(site, arguments.get(0));
+        Site[] parts = {
+            partOf(site, DeclaredType.UNKNOWN), keys, contents.isMap() ? partOf(site, arguments.get(1)) : keys
+        };
         boolean isSorted = contents.comparator() != null
                 || value instanceof SortedMap
                 || value instanceof SortedSet
                 || value instanceof Queue;
-        boolean hasFlatItems = Arrays.stream(arguments).allMatch(RoundTripCandidateFinder::isFlat);
+        boolean hasFlatItems = arguments.stream().allMatch(RoundTripCandidateFinder::isFlat);
         return new Entry(type, fields, parts, hasFlatItems && !isSorted && fields.length == 0, hasFlatItems);
     }
 
-    private static Site partOf(Site site, Type declared) {
+    private static Site partOf(Site site, DeclaredType declared) {
         return site.nesting == MAX_NESTING
                 ? site
-                : new Site(site.nesting + 1 == MAX_NESTING ? Object.class : declared, site.nesting + 1);
+                : new Site(site.nesting + 1 == MAX_NESTING ? DeclaredType.UNKNOWN : declared, site.nesting + 1);
     }
 
     private static FieldSite[] fieldSitesOf(Class<?> type, boolean isContainer) {
         List<FieldSite> sites = new ArrayList<>();
-        for (Field field : ClassFields.of(type)) {
-            boolean isSkipped = isContainer
-                    || !ClassFields.isSerialized(field)
-                    || (isScalar(field.getType()) && StructuralChecksum.isIgnoredByJackson(type, field));
-            if (isSkipped || !isScalar(field.getType())) {
-                sites.add(new FieldSite(field, new Site(field.getGenericType(), 0), isSkipped));
+        for (FieldModel field : ClassModel.of(type).fields()) {
+            boolean isSkipped =
+                    isContainer || !field.isSerialized() || (isScalar(field.type()) && field.isIgnoredByJackson());
+            if (isSkipped || !isScalar(field.type())) {
+                sites.add(new FieldSite(field, new Site(field.declaredType(), 0), isSkipped));
             }
         }
         return sites.toArray(FieldSite[]::new);
@@ -333,16 +328,16 @@ public final class RoundTripCandidateFinder {
     }
 
     /** Returns whether all values of the type have one class, and the same is true of their fields. */
-    private static boolean isFlat(Type declared) {
-        return declared instanceof Class<?> type
+    private static boolean isFlat(DeclaredType declared) {
+        Class<?> type = declared.raw();
+        return declared.arguments().isEmpty()
                 && (isSingleClass(type)
                         || (Modifier.isFinal(type.getModifiers())
-                                && !ClassFields.isJdk(type)
+                                && !ClassModel.isJdk(type)
                                 && !type.isArray()
-                                && ClassFields.jdkBase(type).getPackageName().equals("java.lang")
-                                && ClassFields.of(type).stream()
-                                        .allMatch(field ->
-                                                ClassFields.isSerialized(field) && isSingleClass(field.getType()))));
+                                && ClassModel.jdkBase(type).getPackageName().equals("java.lang")
+                                && ClassModel.of(type).fields().stream()
+                                        .allMatch(field -> field.isSerialized() && isSingleClass(field.type()))));
     }
 
     private static boolean isSingleClass(Class<?> type) {

@@ -53,39 +53,36 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
     }
 
     private boolean isOpaque(Object value) {
-        return !ClassFields.isJdk(value.getClass())
+        return !ClassModel.isJdk(value.getClass())
                 && isOpaque.test(value.getClass())
                 && CollectionContents.of(value) == null;
     }
 
     @Override
-    public boolean compares(Field field, Object before, Object after) {
+    public boolean compares(FieldModel field, Object before, Object after) {
         Class<?> type = before.getClass();
-        Object value = ClassFields.read(field, before);
-        if (unchecked.contains(nameOf(field))) {
+        Object value = field.read(before);
+        if (unchecked.contains(field.qualifiedName())) {
             return false;
         } else if (type.isRecord()) { // The accessor is what is written, and it may return a default for null.
             return value != null;
         }
         boolean isRestructured = isOpaque.test(type);
-        if (isRestructured && !(RoundTripCandidateFinder.isScalar(field.getType()) && accessorOf(field) != null)) {
+        if (isRestructured && !(RoundTripCandidateFinder.isScalar(field.type()) && accessorOf(field) != null)) {
             return false;
         }
-        boolean maySkip = isRestructured
-                || maySkipAnyField
-                || !ClassFields.isSerialized(field)
-                || ValueDiff.extendsJdkContainer(type);
-        return !maySkip
-                || (!Objects.equals(value, ClassFields.read(field, after)) && !isRecovered(field, before, after));
+        boolean maySkip =
+                isRestructured || maySkipAnyField || !field.isSerialized() || ValueDiff.extendsJdkContainer(type);
+        return !maySkip || (!Objects.equals(value, field.read(after)) && !isRecovered(field, before, after));
     }
 
-    private boolean isRecovered(Field field, Object before, Object after) {
+    private boolean isRecovered(FieldModel field, Object before, Object after) {
         TransientFieldAnalysis usage = TransientFieldAnalysis.of(before.getClass());
         Recovery recovery = usage.recoveryOf(field);
         if (recovery == Recovery.UNUSED) {
-            return !ClassFields.isSerialized(field);
+            return !field.isSerialized();
         } else if (recovery == Recovery.REFILLED) {
-            return ClassFields.read(field, after) != null;
+            return field.read(after) != null;
         } else if (recovery == Recovery.NONE && !usage.isTested(field)) {
             return false;
         }
@@ -94,18 +91,17 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
             return recovery == Recovery.REASSIGNED;
         }
         try { // The original is in use, so it is only asked to fill a cache.
-            Object expected =
-                    recovery == Recovery.REASSIGNED ? accessor.invoke(before) : ClassFields.read(field, before);
+            Object expected = recovery == Recovery.REASSIGNED ? accessor.invoke(before) : field.read(before);
             return ValueDiff.find(expected, accessor.invoke(after), this).isEmpty();
         } catch (ReflectiveOperationException e) {
             return false;
         }
     }
 
-    private static @Nullable Method accessorOf(Field field) {
-        for (Method method : field.getDeclaringClass().getDeclaredMethods()) {
+    private static @Nullable Method accessorOf(FieldModel field) {
+        for (Method method : field.field().getDeclaringClass().getDeclaredMethods()) {
             boolean isNamed = List.of("", "get", "is").stream()
-                    .anyMatch(prefix -> method.getName().equalsIgnoreCase(prefix + field.getName()));
+                    .anyMatch(prefix -> method.getName().equalsIgnoreCase(prefix + field.name()));
             if (isNamed
                     && method.getParameterCount() == 0
                     && method.getReturnType() != void.class
@@ -138,7 +134,7 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
                 before instanceof SortedSet || before instanceof SortedMap || before instanceof LinkedHashSet;
         if (promisesOrder
                 && !copied.isOrdered()
-                && ClassFields.isJdk(after.getClass())
+                && ClassModel.isJdk(after.getClass())
                 && contents.toList().size() > 1) {
             return "a " + before.getClass().getName() + " becomes a "
                     + after.getClass().getName() + " and loses its order. Declare the field with the ordered type";
@@ -194,15 +190,15 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
                 || ValueDiff.extendsJdkContainer(type)) {
             return null;
         }
-        for (Field field : ClassFields.of(type)) {
-            boolean isProperty = RoundTripCandidateFinder.isScalar(field.getType())
-                    && ClassFields.isSerialized(field)
-                    && (!field.getType().isPrimitive() || accessorOf(field) != null);
+        for (FieldModel field : ClassModel.of(type).fields()) {
+            boolean isProperty = RoundTripCandidateFinder.isScalar(field.type())
+                    && field.isSerialized()
+                    && (!field.type().isPrimitive() || accessorOf(field) != null);
             if (isProperty
-                    && !Objects.equals(ClassFields.read(field, before), ClassFields.read(field, after))
+                    && !Objects.equals(field.read(before), field.read(after))
                     && compares(field, before, after)
                     && !isRecovered(field, before, after)) {
-                return "its field " + field.getName() + " is lost. " + collectionRemedy(type);
+                return "its field " + field.name() + " is lost. " + collectionRemedy(type);
             }
         }
         return null;
@@ -211,8 +207,8 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
     /** One of several constants of a class that has no other instances, and so is compared with {@code ==}. */
     private static boolean isConstant(Object value) {
         Class<?> type = value.getClass();
-        if (ClassFields.isJdk(type)
-                || ClassFields.overrides(type, "equals")
+        if (ClassModel.isJdk(type)
+                || ClassModel.of(type).overrides("equals")
                 || !Arrays.stream(type.getDeclaredConstructors())
                         .allMatch(constructor -> Modifier.isPrivate(constructor.getModifiers()))) {
             return false;
@@ -223,25 +219,25 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
                 .toList();
         return constants.size() > 1
                 && Arrays.stream(type.getDeclaredMethods()).noneMatch(method -> method.getReturnType() == type)
-                && constants.stream().anyMatch(field -> ClassFields.read(field, value) == value);
+                && constants.stream().anyMatch(field -> new FieldModel(type, field).read(value) == value);
     }
 
     /** A stored hash code survives in this JVM, so the copy does not show that it would be wrong in the next. */
     private @Nullable String storedHash(Object value) {
-        List<Field> fields = ClassFields.of(value.getClass());
-        for (Field field : isOpaque(value) ? List.<Field>of() : fields) {
-            if (field.getType() == int.class
-                    && ClassFields.isSerialized(field)
-                    && ClassFields.read(field, value) instanceof Integer hash
+        List<FieldModel> fields = ClassModel.of(value.getClass()).fields();
+        for (FieldModel field : isOpaque(value) ? List.<FieldModel>of() : fields) {
+            if (field.type() == int.class
+                    && field.isSerialized()
+                    && field.read(value) instanceof Integer hash
                     && hash != 0
                     && TransientFieldAnalysis.of(value.getClass()).mayHoldHash(field)
-                    && !unchecked.contains(nameOf(field))
+                    && !unchecked.contains(field.qualifiedName())
                     && (hash == System.identityHashCode(value)
                             || (hash == value.hashCode()
                                     && fields.stream()
-                                            .anyMatch(other -> ClassFields.isSerialized(other)
-                                                    && !HashCodes.isStable(ClassFields.read(other, value)))))) {
-                return "the field " + nameOf(field)
+                                            .anyMatch(other ->
+                                                    other.isSerialized() && !HashCodes.isStable(other.read(value)))))) {
+                return "the field " + field.qualifiedName()
                         + " stores a hash code that depends on the identity of an object or an enum"
                         + " constant, and differs in another JVM. Remove the field, or make it transient and compute it when it is 0";
             }
@@ -254,34 +250,38 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
         if (difference.isByRule()) {
             return found;
         }
-        for (Field field : difference.fields()) {
+        for (FieldModel field : difference.fields()) {
             if (field.isSynthetic()) {
-                return found + " " + field.getDeclaringClass().getName()
+                return found + " " + field.field().getDeclaringClass().getName()
                         + " is an inner, local or anonymous class, and its enclosing instance and captured variables are not serialized. Make it a static nested class or a record.";
-            } else if (Modifier.isTransient(field.getModifiers())) {
-                return found + " The field " + nameOf(field)
+            } else if (field.isTransient()) {
+                return found + " The field " + field.qualifiedName()
                         + " is transient, and no code was found that rebuilds it before each use."
-                        + " Remove transient, or compute the value when it is needed." + override(nameOf(field));
-            } else if (ValueDiff.extendsJdkContainer(field.getDeclaringClass())) {
-                return found + " " + collectionRemedy(field.getDeclaringClass()) + ".";
+                        + " Remove transient, or compute the value when it is needed."
+                        + override(field.qualifiedName());
+            } else if (ValueDiff.extendsJdkContainer(field.field().getDeclaringClass())) {
+                return found + " " + collectionRemedy(field.field().getDeclaringClass()) + ".";
             }
         }
-        List<Field> fields = difference.fields();
+        List<FieldModel> fields = difference.fields();
         if (maySkipAnyField
                 && !fields.isEmpty()
-                && ZONED_TYPES.contains(fields.get(fields.size() - 1).getType())) {
+                && ZONED_TYPES.contains(fields.get(fields.size() - 1).type())) {
             return found + " Jackson converts times to UTC by default. To keep their zone, set"
                     + " deserialization-features.ADJUST_DATES_TO_CONTEXT_TIME_ZONE = off and"
                     + " serialization-features.WRITE_DATES_WITH_ZONE_ID = on in pekko.serialization.jackson, or use an Instant."
-                    + override(nameOf(fields.get(fields.size() - 1)));
+                    + override(fields.get(fields.size() - 1).qualifiedName());
         }
         Class<?> holder = fields.isEmpty()
                 ? original.getClass()
-                : fields.get(fields.size() - 1).getDeclaringClass();
+                : fields.get(fields.size() - 1).field().getDeclaringClass();
         return found + " The serializer, a constructor or an accessor of " + holder.getName()
                 + " drops or changes the value."
                 + " Serialize it, let constructors and accessors pass it on unchanged, and derive other values in methods."
-                + override(fields.isEmpty() ? holder.getName() : nameOf(fields.get(fields.size() - 1)));
+                + override(
+                        fields.isEmpty()
+                                ? holder.getName()
+                                : fields.get(fields.size() - 1).qualifiedName());
     }
 
     private static String collectionRemedy(Class<?> type) {
@@ -292,9 +292,5 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
 
     private static String override(String name) {
         return " If the difference is harmless, add \"" + name + "\" to " + SETTING + ".";
-    }
-
-    private static String nameOf(Field field) {
-        return field.getDeclaringClass().getName() + "." + field.getName();
     }
 }

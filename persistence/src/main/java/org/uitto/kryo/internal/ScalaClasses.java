@@ -67,7 +67,7 @@ public final class ScalaClasses {
         Field module = moduleField(type);
         Map<String, Object> constants = new HashMap<>();
         for (Field field : module == null ? constantFields(type) : List.of(module)) {
-            Object constant = ClassFields.read(field, type);
+            Object constant = new FieldModel(type, field).read(type);
             if (constant != null && (module != null || isEnumConstant(constant.getClass()))) {
                 constants.put(nameOf(constant), constant);
             }
@@ -83,7 +83,7 @@ public final class ScalaClasses {
     /** Returns the only instance of the class of a Scala {@code object}; null for any other class. */
     public static @Nullable Object moduleOf(Class<?> type) {
         Field module = moduleField(type);
-        return module == null ? null : ClassFields.read(module, type);
+        return module == null ? null : new FieldModel(type, module).read(type);
     }
 
     /** Returns whether the field holds a {@code lazy val} of an application, or the flags that mark such values as computed. */

@@ -2,7 +2,6 @@ package org.uitto.kryo.internal;
 
 import static org.uitto.kryo.internal.ThirdPartyCollectionType.Form.SEQUENCE;
 
-import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
@@ -140,9 +139,9 @@ final class ScalaValueTypes {
 
     /** Returns the arguments of an ordering that has no accessors for them. */
     private static List<Object> fieldsOf(Object ordering) {
-        return ClassFields.of(ordering.getClass()).stream()
-                .sorted(Comparator.comparing(Field::getName))
-                .map(field -> ClassFields.read(field, ordering))
+        return ClassModel.of(ordering.getClass()).fields().stream()
+                .sorted(Comparator.comparing(FieldModel::name))
+                .map(field -> field.read(ordering))
                 .toList();
     }
 

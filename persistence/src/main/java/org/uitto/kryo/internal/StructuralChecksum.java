@@ -1,12 +1,7 @@
 package org.uitto.kryo.internal;
 
-import java.lang.annotation.Annotation;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Currency;
@@ -34,17 +29,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StructuralChecksum {
     /** A field that counts, with its name as the setting of unchecked fields spells it. */
-    private record Property(Field field, long nameHash, String qualifiedName, boolean mayHideSet) {}
+    private record Property(FieldModel field, long nameHash, String qualifiedName, boolean mayHideSet) {}
 
     private static final ClassValue<List<Property>> PROPERTIES = new ClassValue<>() {
         @Override
         protected List<Property> computeValue(Class<?> type) {
-            return serializedFields(type).stream()
+            return ClassModel.of(type).serializedFields().stream()
+                    .filter(field -> !field.isOmittedFromDigests())
                     .map(field -> new Property(
                             field,
-                            ofText(field.getName()),
-                            field.getDeclaringClass().getName() + "." + field.getName(),
-                            field.getType().isAssignableFrom(Collection.class)))
+                            ofText(field.name()),
+                            field.qualifiedName(),
+                            field.type().isAssignableFrom(Collection.class)))
                     .toList();
         }
     };
@@ -133,12 +129,12 @@ public final class StructuralChecksum {
                 sum = combine(sum, checksum(Array.get(value, i), false));
             }
             return sum;
-        } else if (ClassFields.isJdk(type)) {
+        } else if (ClassModel.isJdk(type)) {
             return ofJdkValue(value);
         }
         long sum = ofText(type.getName());
         for (Property property : PROPERTIES.get(type)) {
-            Object part = ClassFields.read(property.field(), value);
+            Object part = property.field().read(value);
             if (part != null && !unchecked.contains(property.qualifiedName())) {
                 sum += combine(property.nameHash(), checksum(part, property.mayHideSet()));
             }
@@ -176,31 +172,9 @@ public final class StructuralChecksum {
                 || value instanceof Pattern
                 || value instanceof Class
                 || value instanceof AtomicBoolean
-                || (ClassFields.overrides(value.getClass(), "equals")
-                        && ClassFields.overrides(value.getClass(), "toString"));
+                || (ClassModel.of(value.getClass()).overrides("equals")
+                        && ClassModel.of(value.getClass()).overrides("toString"));
         return isShownAsText ? ofText(value.toString()) : 1;
-    }
-
-    /** Returns the fields that Kryo and Jackson write. */
-    public static List<Field> serializedFields(Class<?> type) {
-        return ClassFields.of(type).stream()
-                .filter(field -> ClassFields.isSerialized(field)
-                        && !ScalaClasses.isLazyVal(field)
-                        && !isIgnoredByJackson(type, field))
-                .toList();
-    }
-
-    /** Returns whether an annotation excludes a field of {@code type} from what Jackson writes. */
-    static boolean isIgnoredByJackson(Class<?> type, Field field) {
-        List<AnnotatedElement> places = new ArrayList<>(List.of(field, field.getType()));
-        Arrays.stream(type.getMethods())
-                .filter(method -> method.getName().equalsIgnoreCase("get" + field.getName()))
-                .forEach(places::add);
-        return places.stream()
-                .flatMap(place -> Arrays.stream(place.getAnnotations()))
-                .map(Annotation::annotationType)
-                .map(Class::getSimpleName)
-                .anyMatch(Set.of("JsonIgnore", "JsonIgnoreType", "JacksonInject")::contains);
     }
 
     /** Returns the checksum of a string. */

@@ -1,6 +1,5 @@
 package org.uitto.kryo.internal;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,13 +41,13 @@ final class TransientFieldAnalysis {
         }
     };
 
-    private final Map<Field, Recovery> recoveries = new HashMap<>();
-    private final Set<Field> tested = new HashSet<>();
-    private final Set<Field> hashes = new HashSet<>();
+    private final Map<FieldModel, Recovery> recoveries = new HashMap<>();
+    private final Set<FieldModel> tested = new HashSet<>();
+    private final Set<FieldModel> hashes = new HashSet<>();
 
     private TransientFieldAnalysis(Class<?> type) {
         Code code = new Code(type);
-        for (Field field : ClassFields.of(type)) {
+        for (FieldModel field : ClassModel.of(type).fields()) {
             recoveries.put(field, code.recoveryOf(field));
             if (code.methods.values().stream().anyMatch(method -> code.uses(method.tests, field))) {
                 tested.add(field);
@@ -63,17 +62,17 @@ final class TransientFieldAnalysis {
         return USAGES.get(type);
     }
 
-    Recovery recoveryOf(Field field) {
+    Recovery recoveryOf(FieldModel field) {
         return recoveries.getOrDefault(field, Recovery.NONE);
     }
 
     /** Returns whether some code checks that the field has a value. */
-    boolean isTested(Field field) {
+    boolean isTested(FieldModel field) {
         return tested.contains(field);
     }
 
     /** Returns whether the field is assigned by a method that computes hash codes, other than of the names of enums. */
-    boolean mayHoldHash(Field field) {
+    boolean mayHoldHash(FieldModel field) {
         return hashes.contains(field);
     }
 
@@ -86,7 +85,7 @@ final class TransientFieldAnalysis {
         Code(Class<?> type) {
             this.type = type;
             Set<Class<?>> classes = new LinkedHashSet<>();
-            for (Class<?> holder = type; !ClassFields.isJdk(holder); holder = holder.getSuperclass()) {
+            for (Class<?> holder = type; !ClassModel.isJdk(holder); holder = holder.getSuperclass()) {
                 Collections.addAll(classes, holder.getNestMembers());
             }
             for (Class<?> member : classes) {
@@ -99,12 +98,12 @@ final class TransientFieldAnalysis {
             }
         }
 
-        Recovery recoveryOf(Field field) {
+        Recovery recoveryOf(FieldModel field) {
             List<MethodBytecodeReferences> readers = methods.values().stream()
                     .filter(method -> !method.name.equals("<init>") && uses(method.reads, field))
                     .toList();
             if (readers.isEmpty()) {
-                boolean isHidden = Modifier.isPrivate(field.getModifiers()) || field.isSynthetic();
+                boolean isHidden = Modifier.isPrivate(field.field().getModifiers()) || field.isSynthetic();
                 return isHidden && isComplete ? Recovery.UNUSED : Recovery.NONE;
             }
             Recovery recovery = Recovery.NONE;
@@ -124,23 +123,23 @@ final class TransientFieldAnalysis {
         }
 
         /** Finds the pattern "if there is no value, derive one from the serialized fields". */
-        private Recovery recoveryIn(Set<MethodBytecodeReferences> reached, Field field) {
+        private Recovery recoveryIn(Set<MethodBytecodeReferences> reached, FieldModel field) {
             Set<String> names = union(reached, method -> method.calledNames);
             Set<String> tests = union(reached, method -> method.tests);
             Set<String> reads = union(reached, method -> method.reads);
-            Predicate<Field> isSource = other -> !other.equals(field) && ClassFields.isSerialized(other);
-            boolean isConditional =
-                    ClassFields.of(type).stream().anyMatch(other -> !isSource.test(other) && uses(tests, other));
+            Predicate<FieldModel> isSource = other -> !other.equals(field) && other.isSerialized();
+            boolean isConditional = ClassModel.of(type).fields().stream()
+                    .anyMatch(other -> !isSource.test(other) && uses(tests, other));
             boolean isDerived =
-                    ClassFields.of(type).stream().anyMatch(other -> isSource.test(other) && uses(reads, other));
+                    ClassModel.of(type).fields().stream().anyMatch(other -> isSource.test(other) && uses(reads, other));
             if (isConditional
                     && uses(union(reached, method -> method.writes), field)
-                    && (isDerived || isHelper(field.getType()))) {
+                    && (isDerived || isHelper(field.type()))) {
                 return Recovery.REASSIGNED;
             }
             boolean isFilled =
                     names.contains("computeIfAbsent") || (isConditional && !Collections.disjoint(names, FILLS));
-            return isDerived && isFilled && isContainer(field.getType()) ? Recovery.REFILLED : Recovery.NONE;
+            return isDerived && isFilled && isContainer(field.type()) ? Recovery.REFILLED : Recovery.NONE;
         }
 
         /** An object such as a logger or a formatter, which is created on demand without any data. */
@@ -156,7 +155,7 @@ final class TransientFieldAnalysis {
             return Iterable.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
         }
 
-        boolean storesHash(MethodBytecodeReferences method, Field field) {
+        boolean storesHash(MethodBytecodeReferences method, FieldModel field) {
             if (!uses(method.writes, field)) {
                 return false;
             }
@@ -165,11 +164,11 @@ final class TransientFieldAnalysis {
         }
 
         /** The bytecode names a field by the static type of its owner, which may be a subclass of the declaring class. */
-        boolean uses(Set<String> keys, Field field) {
+        boolean uses(Set<String> keys, FieldModel field) {
             for (Class<?> owner = type;
-                    owner != null && field.getDeclaringClass().isAssignableFrom(owner);
+                    owner != null && field.field().getDeclaringClass().isAssignableFrom(owner);
                     owner = owner.getSuperclass()) {
-                if (keys.contains(MethodBytecodeReferences.internalName(owner) + "." + field.getName())) {
+                if (keys.contains(MethodBytecodeReferences.internalName(owner) + "." + field.name())) {
                     return true;
                 }
             }

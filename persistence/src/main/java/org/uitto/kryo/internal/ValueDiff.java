@@ -1,12 +1,12 @@
 package org.uitto.kryo.internal;
 
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Currency;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -38,8 +38,8 @@ public final class ValueDiff {
     /** Adapts a comparison. The defaults are those of {@link #firstDifference(Object, Object)}. */
     public interface Rules {
         /** Returns whether to compare a field of two objects. */
-        default boolean compares(Field field, Object before, Object after) {
-            return ClassFields.isSerialized(field);
+        default boolean compares(FieldModel field, Object before, Object after) {
+            return field.isSerialized();
         }
 
         /** Returns whether two objects count as the same without a look at their parts. */
@@ -61,12 +61,12 @@ public final class ValueDiff {
      * @param description what differs, such as {@code 3 becomes 0}
      * @param isByRule whether {@link Rules#inspect} found it
      */
-    public record Difference(String path, List<Field> fields, String description, boolean isByRule) {}
+    public record Difference(String path, List<FieldModel> fields, String description, boolean isByRule) {}
 
     /** Two values to compare. The step from the parent is a field, or else an index or a key. */
     private record Pair(
             @Nullable Pair parent,
-            @Nullable Field field,
+            @Nullable FieldModel field,
             @Nullable Object key,
             @Nullable Object before,
             @Nullable Object after) {}
@@ -141,26 +141,33 @@ public final class ValueDiff {
             return comparePrimitiveArrays(pair, before, after);
         }
         addFields(pair, before, after);
+        if (before instanceof Throwable exception && rules == DEFAULT_RULES) { // A serializer may replace a cause.
+            add(pair, null, "cause", exception.getCause(), ((Throwable) after).getCause());
+        }
         return haveSameJdkPart(before, after) ? null : changed(pair);
     }
 
     /** Returns whether the JDK stores the elements, so that the fields of a subclass are additional data. */
     public static boolean extendsJdkContainer(Class<?> type) {
-        Class<?> base = ClassFields.jdkBase(type);
+        Class<?> base = ClassModel.jdkBase(type);
         return (Collection.class.isAssignableFrom(base) || Map.class.isAssignableFrom(base))
                 && !Modifier.isAbstract(base.getModifiers());
     }
 
     private void addFields(Pair pair, Object before, Object after) {
-        for (Field field : ClassFields.of(before.getClass())) {
+        for (FieldModel field : ClassModel.of(before.getClass()).fields()) {
             if (rules.compares(field, before, after)) {
-                add(pair, field, null, ClassFields.read(field, before), ClassFields.read(field, after));
+                add(pair, field, null, field.read(before), field.read(after));
             }
         }
     }
 
     private void add(
-            Pair parent, @Nullable Field field, @Nullable Object key, @Nullable Object before, @Nullable Object after) {
+            Pair parent,
+            @Nullable FieldModel field,
+            @Nullable Object key,
+            @Nullable Object before,
+            @Nullable Object after) {
         if (before != after && !(before != null && isScalar(before) && before.equals(after))) {
             children.add(new Pair(parent, field, key, before, after));
         }
@@ -168,15 +175,16 @@ public final class ValueDiff {
 
     /** The fields of JDK classes are not accessible, so their methods have to do. */
     private static boolean haveSameJdkPart(Object before, Object after) {
-        Class<?> base = ClassFields.jdkBase(before.getClass());
+        Class<?> base = ClassModel.jdkBase(before.getClass());
         if (base == Object.class || base == Record.class || base == Number.class) {
             return true;
         } else if (before instanceof Throwable failure) {
             return Objects.equals(failure.getMessage(), ((Throwable) after).getMessage());
-        } else if (ClassFields.overrides(base, "equals")) {
+        } else if (ClassModel.of(base).overrides("equals")) {
             return before.equals(after);
         }
         boolean isShownAsText = before instanceof Number
+                || before instanceof Currency
                 || before instanceof CharSequence
                 || before instanceof Pattern
                 || base.getPackageName().equals("java.util.concurrent.atomic");
@@ -284,13 +292,11 @@ public final class ValueDiff {
             }
         } else if (value instanceof byte[] bytes) {
             hash = Arrays.hashCode(bytes);
-        } else if (ClassFields.isJdk(value.getClass())) {
-            hash = ClassFields.overrides(value.getClass(), "hashCode") ? value.hashCode() : 0;
+        } else if (ClassModel.isJdk(value.getClass())) {
+            hash = ClassModel.of(value.getClass()).overrides("hashCode") ? value.hashCode() : 0;
         } else {
-            for (Field field : ClassFields.of(value.getClass())) {
-                if (ClassFields.isSerialized(field)) {
-                    hash = 31 * hash + fingerprint(ClassFields.read(field, value), depth - 1);
-                }
+            for (FieldModel field : ClassModel.of(value.getClass()).serializedFields()) {
+                hash = 31 * hash + fingerprint(field.read(value), depth - 1);
             }
         }
         return hash;
@@ -336,12 +342,12 @@ public final class ValueDiff {
 
     private static Difference at(Pair pair, String description, boolean isByRule) {
         Deque<String> steps = new ArrayDeque<>();
-        Deque<Field> fields = new ArrayDeque<>();
+        Deque<FieldModel> fields = new ArrayDeque<>();
         for (Pair step = pair; step != null; step = step.parent()) {
-            Field field = step.field();
+            FieldModel field = step.field();
             if (field != null) {
                 fields.push(field);
-                steps.push("." + field.getName());
+                steps.push("." + field.name());
             } else {
                 steps.push(step.parent() == null ? nameOf(step.before()) : "[" + text(step.key()) + "]");
             }
@@ -359,9 +365,7 @@ public final class ValueDiff {
 
     /** Calls no {@code toString} of the application: it may fail, be long, or differ between nodes. */
     private static String text(@Nullable Object value) {
-        if (value != null
-                && !isScalar(value)
-                && !(value instanceof Comparable && ClassFields.isJdk(value.getClass()))) {
+        if (value != null && !isScalar(value) && !(value instanceof Comparable && ClassModel.isJdk(value.getClass()))) {
             return "a " + nameOf(value);
         }
         String text = String.valueOf(value);

@@ -1,11 +1,8 @@
 package org.uitto.kryo.internal;
 
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 
 /** Estimates the size of a value in bounded time, to decide whether it is cheap enough to serialize. */
 public final class ValueSize {
@@ -35,21 +32,12 @@ public final class ValueSize {
 
     private static void addParts(Object value, List<Object> parts, int maxCount) {
         CollectionContents contents = value instanceof Record ? null : CollectionContents.of(value);
-        if (contents == null) {
-            for (Field field : ClassFields.of(value.getClass())) {
-                if (ClassFields.isSerialized(field)) {
-                    parts.add(ClassFields.read(field, value));
-                }
-            }
+        if (contents != null) {
+            contents.addPartsTo(parts, parts.size() + maxCount);
             return;
         }
-        int end = parts.size() + maxCount;
-        for (Iterator<?> items = contents.items().iterator(); items.hasNext() && parts.size() < end; ) {
-            Object item = items.next();
-            parts.add(contents.keyOf(item));
-            if (contents.isMap()) {
-                parts.add(((Map.Entry<?, ?>) item).getValue());
-            }
+        for (FieldModel field : ClassModel.of(value.getClass()).serializedFields()) {
+            parts.add(field.read(value));
         }
     }
 }

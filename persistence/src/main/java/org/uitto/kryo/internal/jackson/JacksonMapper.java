@@ -6,7 +6,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -80,21 +79,6 @@ public record JacksonMapper(Serializer serializer, Object mapper) {
     Object readTree(byte[] bytes) {
         return Reflection.call(
                 method("readTree", byte[].class), mapper, Reflection.call(decompress(), serializer, (Object) bytes));
-    }
-
-    /** Writes a value and reads it back, whether or not its class has a binding. */
-    Object copyOf(Object value) {
-        Object bytes = Reflection.call(method("writeValueAsBytes", Object.class), mapper, value);
-        return Reflection.call(method("readValue", byte[].class, Class.class), mapper, bytes, value.getClass());
-    }
-
-    /** Returns whether it has mix-ins, or modules other than those of Jackson and Pekko. */
-    boolean hasExtensions() {
-        return !Reflection.call(method("mixInCount"), mapper).equals(0)
-                || !((Collection<?>) Reflection.call(method("getRegisteredModuleIds"), mapper))
-                        .stream()
-                                .allMatch(id -> id.toString()
-                                        .matches("(jackson-|com\\.fasterxml\\.jackson\\.|org\\.apache\\.pekko\\.).*"));
     }
 
     private Method decompress() {

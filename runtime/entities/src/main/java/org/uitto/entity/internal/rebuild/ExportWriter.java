@@ -18,9 +18,12 @@ import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 
@@ -56,6 +59,9 @@ final class ExportWriter {
                 if (value instanceof Done) {
                     add(line);
                 } else {
+                    if (isOfSeveralKinds(value.getClass())) {
+                        line.put("class", value.getClass().getName());
+                    }
                     addValue(line, "value", value);
                 }
             } catch (KryoSerializationException e) {
@@ -63,6 +69,12 @@ final class ExportWriter {
             }
         }
         return toPage(rows.entityIds().size());
+    }
+
+    /** A view does not declare the class of its values, so one that shares a supertype of the application with others must be named. */
+    private static boolean isOfSeveralKinds(Class<?> type) {
+        return ClassModel.supertypesOf(type)
+                .anyMatch(each -> each != KryoSerializable.class && !ClassPathIndex.isLibraryClass(each));
     }
 
     void addState(String id, long sequenceNr, RestingValue serialized) {
@@ -145,6 +157,6 @@ final class ExportWriter {
     }
 
     private void add(Map<String, Object> line) {
-        text.append(JsonWriter.toJson(line, MAX_LINE_CHARS)).append('\n');
+        text.append(JsonWriter.toLine(line, MAX_LINE_CHARS)).append('\n');
     }
 }

@@ -82,7 +82,9 @@ final class InspectionHandler {
             lines.add(JsonWriter.toJson(Map.of("kind", "gap")));
         }
         for (HistoryEntry entry : page.entries()) {
-            entry.events().forEach(event -> lines.add(JsonWriter.toJson(fieldsOf(event, entry.timeMillis()))));
+            entry.events()
+                    .forEach(event ->
+                            lines.add(JsonWriter.toLine(fieldsOf(event, entry.timeMillis()), Integer.MAX_VALUE)));
         }
         return new Reply(Status.FOUND, lines.toString(), page.isLast() ? Optional.empty() : Optional.of(page.next()));
     }

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -51,5 +53,42 @@ class JsonWriterTest {
     void givesUpAtTheLimit() {
         assertThrows(IllegalArgumentException.class, () -> JsonWriter.toJson(new int[100], 50));
         assertThrows(IllegalArgumentException.class, () -> JsonWriter.toJson("x".repeat(100), 50));
+    }
+
+    private interface Move {}
+
+    private record Deposit(long cents) implements Move {}
+
+    private enum Fee implements Move {
+        YEARLY
+    }
+
+    private record Account(List<Deposit> deposits, List<Move> moves) {}
+
+    @Test
+    void namesAClassThatTheDeclarationDoesNotShow() {
+        assertJson(
+                "{'deposits':[{'cents':1}],'moves':[{'@class':'%s','cents':2},{'@class':'%s','value':'YEARLY'}]}"
+                        .formatted(Deposit.class.getName(), Fee.class.getName()),
+                new Account(List.of(new Deposit(1)), List.of(new Deposit(2), Fee.YEARLY)));
+    }
+
+    @Test
+    void writesEntriesIfTheKeysHaveNoDistinctTexts() {
+        Map<Object, Integer> alike = new LinkedHashMap<>(Map.of(1, 2));
+        alike.put("1", 3);
+
+        assertJson("[{'key':1,'value':2},{'key':'1','value':3}]", alike);
+        assertJson("[{'key':[1],'value':2}]", Map.of(List.of(1), 2));
+    }
+
+    @Test
+    void refusesToOmitDeeplyNestedParts() {
+        Object deep = Stream.<Object>iterate(1, each -> List.of(each))
+                .skip(300)
+                .findFirst()
+                .orElseThrow();
+
+        assertThrows(IllegalArgumentException.class, () -> JsonWriter.toJson(deep, 10_000));
     }
 }

@@ -3,11 +3,8 @@ package org.uitto.replicated.internal.behavior;
 import java.io.NotSerializableException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,6 +19,7 @@ import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.UnregisteredClassException;
 import org.uitto.kryo.UnregisteredClassFinder.Position;
+import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -126,8 +124,8 @@ public final class BehaviorSerializabilityCheck {
         SerializerBindings bindings = classes.kryo.bindings();
         Object emptyState = Inside.emptyState(behavior);
         boolean isDelegated = (emptyState != null && bindings.delegateFor(emptyState) != null)
-                || bindings.delegatesAll(rawClass(classes.types[EVENT]))
-                || bindings.delegatesAll(rawClass(classes.types[STATE]))
+                || bindings.delegatesAll(DeclaredType.of(classes.types[EVENT]).raw())
+                || bindings.delegatesAll(DeclaredType.of(classes.types[STATE]).raw())
                 || classes.kryo.missingRegistrations(List.of(classes.types)).isPresent();
         return isDelegated
                 ? Optional.of("its commands, events or states use another serializer than Kryo")
@@ -194,31 +192,11 @@ public final class BehaviorSerializabilityCheck {
     }
 
     static Class<?> stateClass(Class<?> behavior) {
-        return rawClass(typesOf(behavior)[STATE]);
-    }
-
-    private static Class<?> rawClass(Type type) {
-        Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
-        return raw instanceof Class<?> plain ? plain : Object.class;
+        return DeclaredType.of(typesOf(behavior)[STATE]).raw();
     }
 
     /** Returns the command, event and state type arguments of a behavior class. */
     private static Type[] typesOf(Class<?> behavior) {
-        Map<Type, Type> bound = new HashMap<>();
-        for (Class<?> type = behavior; type != null && type != Object.class; type = type.getSuperclass()) {
-            if (type.getGenericSuperclass() instanceof ParameterizedType generic) {
-                TypeVariable<?>[] variables = type.getSuperclass().getTypeParameters();
-                for (int i = 0; i < variables.length; i++) {
-                    Type argument = generic.getActualTypeArguments()[i];
-                    bound.put(variables[i], bound.getOrDefault(argument, argument));
-                }
-            }
-        }
-        TypeVariable<?>[] parameters = ReplicatedBehavior.class.getTypeParameters();
-        Type[] types = new Type[parameters.length];
-        for (int i = 0; i < parameters.length; i++) {
-            types[i] = bound.getOrDefault(parameters[i], parameters[i]);
-        }
-        return types;
+        return DeclaredType.argumentsOf(behavior, ReplicatedBehavior.class);
     }
 }

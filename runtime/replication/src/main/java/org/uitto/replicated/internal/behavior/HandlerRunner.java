@@ -157,6 +157,7 @@ public final class HandlerRunner<Command, Event, State> {
     private Call<Event, State> callCommandHandler(Life<State> life, Command command) {
         State state = life.state();
         setSequenceNr(life.sequenceNr());
+        isolation.copier.inspectEmptyState(isolation.emptyState, isolation.declared.state());
         if (isolation.owns(state)) {
             ownedSequenceNr = UNKNOWN;
             Call<Event, State> call = call(state, command, true);
@@ -165,6 +166,11 @@ public final class HandlerRunner<Command, Event, State> {
         } else if (isolation.isConstant(state)) {
             Optional<Call<Event, State>> call = isolation.withConstant(state, () -> call(state, command, true));
             if (call.isPresent()) {
+                if (!isolation.copier.viewsOfParts().isEmpty()) {
+
+                    new MutationCheck<>(behavior.getClass(), isolation, this::isDeleted)
+                            .requireNoChangeOfSharedObjects(state, call.get().events);
+                }
                 return call.get();
             }
         }
@@ -172,9 +178,10 @@ public final class HandlerRunner<Command, Event, State> {
         if (given == state) {
             return call(state, command, false);
         }
-        MutationCheck<Event, State> check = new MutationCheck<>(behavior.getClass(), isolation, this::isDeleted, given);
+        ChangeDetector changes = new ChangeDetector(given, isolation.declared.state());
         Call<Event, State> call = call(given, command, true);
-        check.require(state, command, call.events);
+        new MutationCheck<>(behavior.getClass(), isolation, this::isDeleted)
+                .require(state, given, changes, command, call.events);
         return call;
     }
 

@@ -1,30 +1,20 @@
 package org.uitto.replicated.internal.behavior;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.internal.adapter.ActorRefAdapter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.kryo.internal.ClassFields;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
-import org.uitto.replicated.internal.copy.TypeLayout;
+import org.uitto.replicated.internal.copy.ActorRefReplacer;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
@@ -38,18 +28,15 @@ import org.uitto.replicated.internal.protocol.ReplyTargets;
 public final class HeldReplies {
     private static final Logger LOG = LoggerFactory.getLogger(HeldReplies.class);
 
-    /** The nesting of classes up to which a command is searched for references. */
-    private static final int MAX_DEPTH = 4;
+    private static final ClassValue<AtomicBoolean> HAS_WARNED = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> command) {
+            return new AtomicBoolean();
+        }
+    };
 
     /** The messages sent by the handler that runs on each thread. */
     private static final ThreadLocal<Outbox> OUTBOX = ThreadLocal.withInitial(Outbox::new);
-
-    private static final ClassValue<RefFields> REF_FIELDS = new ClassValue<>() {
-        @Override
-        protected RefFields computeValue(Class<?> type) {
-            return new RefFields(type);
-        }
-    };
 
     private record HeldMessage(ActorRef<Object> target, Object message) {}
 
@@ -57,7 +44,6 @@ public final class HeldReplies {
         final List<HeldMessage> held = new ArrayList<>();
         boolean isOpen;
         boolean sendsImmediately;
-        int heldCount;
 
         /** The ask of the command whose side effect is running, and whether it has its one message. */
         @Nullable
@@ -67,17 +53,6 @@ public final class HeldReplies {
 
         /** Freezes the messages of the callback that is running. */
         UnaryOperator<Object> freezer = UnaryOperator.identity();
-    }
-
-    /** The parts of a class that can hold an actor reference. */
-    private static final class RefFields {
-        final boolean hasRefs;
-        final AtomicBoolean hasWarned = new AtomicBoolean();
-        volatile int @Nullable [] indexes;
-
-        RefFields(Class<?> type) {
-            hasRefs = mentionsRef(type, new HashSet<>());
-        }
     }
 
     /** Equal to the original reference, and serialized like it. Outside of a handler it sends immediately. */
@@ -121,14 +96,15 @@ public final class HeldReplies {
         }
         outbox.isOpen = true;
         outbox.sendsImmediately = sendsImmediately;
-        outbox.heldCount = 0;
+
         try {
-            Effect<Event, State> effect = handler.apply(state, (Command) withHeldRefs(command, outbox, 0));
+            Object given = ActorRefReplacer.replaceIn(command, HeldReplies::hold);
+            Effect<Event, State> effect = handler.apply(state, (Command) given);
             if (!outbox.held.isEmpty()) {
                 return Inside.effect(Inside.events(effect), stepsFor(outbox.held, Inside.steps(effect)));
             }
             if (Inside.steps(effect).isEmpty()
-                    && (outbox.heldCount == 0 || Inside.events(effect).isEmpty())) {
+                    && (given == command || Inside.events(effect).isEmpty())) {
                 warnOnce(command);
             }
             return effect;
@@ -197,7 +173,7 @@ public final class HeldReplies {
 
     /** Returns whether the class of {@code value} declares an actor reference, at any depth. */
     public static boolean declaresRef(Object value) {
-        return REF_FIELDS.get(value.getClass()).hasRefs;
+        return ActorRefReplacer.declaresRef(value.getClass());
     }
 
     /**
@@ -224,78 +200,18 @@ public final class HeldReplies {
         return steps;
     }
 
-    @SuppressWarnings("unchecked")
-    private static Object withHeldRefs(Object value, Outbox outbox, int depth) {
-        if (value instanceof ActorRefAdapter<?> ref) {
-            outbox.heldCount++;
-            return new HeldRef((ActorRefAdapter<Object>) ref);
-        }
-        TypeLayout layout = TypeLayout.of(value);
-        int[] indexes = layout.isObject() ? refIndexes(value, layout) : null;
-        if (depth > MAX_DEPTH || (indexes == null ? !layout.isJdkContainer() : indexes.length == 0)) {
-            return value;
-        }
-        @Nullable Object[] parts = layout.partsOf(value);
-        int heldBefore = outbox.heldCount;
-        for (int i = 0; i < (indexes == null ? parts.length : indexes.length); i++) {
-            int index = indexes == null ? i : indexes[i];
-            Object part = parts[index];
-            parts[index] = part == null ? null : withHeldRefs(part, outbox, depth + 1);
-        }
-        return outbox.heldCount == heldBefore ? value : layout.withParts(value, parts);
-    }
-
-    private static int[] refIndexes(Object value, TypeLayout layout) {
-        RefFields fields = REF_FIELDS.get(value.getClass());
-        int[] indexes = fields.indexes;
-        if (indexes == null) {
-            indexes = IntStream.iterate(0, i -> layout.fieldAt(i) != null, i -> i + 1)
-                    .filter(i -> mayHoldRef(Objects.requireNonNull(layout.fieldAt(i))))
-                    .toArray();
-            fields.indexes = indexes;
-        }
-        return indexes;
-    }
-
-    /** A field of an open type, such as the payload of an envelope, may hold a command with a reference. */
-    private static boolean mayHoldRef(Field field) {
-        Class<?> type = field.getType();
-        boolean isOpen = type == Object.class
-                || (Modifier.isAbstract(type.getModifiers())
-                        && !type.isSealed()
-                        && !type.isArray()
-                        && !ClassFields.isJdk(type));
-        return isOpen ? ClassFields.isSerialized(field) : mentionsRef(field, new HashSet<>());
-    }
-
-    private static boolean mentionsRef(Field field, Set<Class<?>> seen) {
-        return ClassFields.isSerialized(field) && mentionsRef(field.getGenericType(), seen);
-    }
-
-    private static boolean mentionsRef(Type type, Set<Class<?>> seen) {
-        if (type instanceof ParameterizedType generic) {
-            return Stream.concat(Stream.of(generic.getRawType()), Arrays.stream(generic.getActualTypeArguments()))
-                    .anyMatch(part -> mentionsRef(part, seen));
-        } else if (!(type instanceof Class<?> plain) || !seen.add(plain)) {
-            return false;
-        } else if (plain.isAssignableFrom(ActorRef.class) || plain == org.apache.pekko.actor.ActorRef.class) {
-            return !ClassFields.isJdk(plain);
-        } else if (plain.isSealed()
-                && Arrays.stream(plain.getPermittedSubclasses()).anyMatch(sub -> mentionsRef(sub, seen))) {
-            return true;
-        } else {
-            return ClassFields.of(plain).stream().anyMatch(field -> mentionsRef(field, seen));
-        }
-    }
-
     private static void warnOnce(Object command) {
-        RefFields fields = REF_FIELDS.get(command.getClass());
-        if (fields.hasRefs && !fields.hasWarned.getAndSet(true)) {
+        if (declaresRef(command) && !HAS_WARNED.get(command.getClass()).getAndSet(true)) {
             LOG.warn(
                     "The handler of {} returned an effect without a reply, although the command has an actor reference. A reply"
                             + " that is sent from another thread or actor, or through a classic ActorRef, cannot be held back and"
                             + " may reveal uncommitted state. Use Effect().reply(...), thenReply(...) or thenRun(...).",
                     command.getClass().getName());
         }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static ActorRef<?> hold(ActorRef<?> ref) {
+        return ref instanceof ActorRefAdapter<?> adapter ? new HeldRef((ActorRefAdapter<Object>) adapter) : ref;
     }
 }

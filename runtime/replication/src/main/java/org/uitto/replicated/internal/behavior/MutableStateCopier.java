@@ -14,15 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.replicated.internal.copy.ChangeDetector;
 import org.uitto.replicated.internal.copy.ChangeDetector.Change;
-import org.uitto.replicated.internal.copy.DeclaredType;
 import org.uitto.replicated.internal.copy.DeepCopy;
 import org.uitto.replicated.internal.copy.FieldLocation;
 import org.uitto.replicated.internal.copy.SharingAnalysis;
+import org.uitto.replicated.internal.copy.ViewOfPart;
 
 /**
  * Gives application code a private copy of each state that is not immutable, so that the versions which a replica holds (committed,
@@ -82,6 +83,8 @@ public final class MutableStateCopier {
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
     private final Set<FieldLocation> sharedPlaces = new HashSet<>();
+    private final Set<ViewOfPart> viewsOfParts = new HashSet<>();
+    private boolean hasInspectedEmptyState;
     private @Nullable Listener listener;
     private @Nullable Object lastImmutable;
     private boolean isChangedInPlace;
@@ -181,10 +184,33 @@ public final class MutableStateCopier {
         if (!isImmutable && !isChangedInPlace && !isLarge && lastSize > SCAN_LIMIT) {
             noteUnneededCopy(state);
         }
+        noteSharing(copy);
+        return (State) (lastSize > maxSize ? copy.value() : completed(state, copy));
+    }
+
+    private void noteSharing(DeepCopy copy) {
         if (!copy.sharedPlaces().isEmpty()) {
             sharedPlaces.addAll(copy.sharedPlaces());
         }
-        return (State) (lastSize > maxSize ? copy.value() : completed(state, copy));
+        Set<ViewOfPart> views = copy.viewsOfParts();
+        if (!views.isEmpty()) {
+            viewsOfParts.addAll(views);
+        }
+    }
+
+    /** Finds the views that constructors and field initializers create, which a deserialized state no longer shows. */
+    void inspectEmptyState(@Nullable Object empty, DeclaredType type) {
+        if (!hasInspectedEmptyState && empty != null && !type.isImmutable()) {
+            hasInspectedEmptyState = true;
+            synchronized (empty) { // See ChangeDetector.unlessChanged.
+                viewsOfParts.addAll(new DeepCopy(empty, type, MAX_SAMPLE_SIZE).viewsOfParts());
+            }
+        }
+    }
+
+    /** Returns the fields in which some state has held a view of one of its mutable collections. */
+    Set<ViewOfPart> viewsOfParts() {
+        return viewsOfParts;
     }
 
     private void noteUnneededCopy(Object state) {
@@ -286,9 +312,9 @@ public final class MutableStateCopier {
         return new IllegalStateException(reason);
     }
 
-    /** Returns whether some state has held one mutable object in several places. */
+    /** Returns whether some state has held one mutable object in several places, directly or through a view. */
     boolean hasSharedObjects() {
-        return !sharedPlaces.isEmpty();
+        return !sharedPlaces.isEmpty() || !viewsOfParts.isEmpty();
     }
 
     /** Returns whether to find out if one event of a command stores an object twice and a later one changes it. */

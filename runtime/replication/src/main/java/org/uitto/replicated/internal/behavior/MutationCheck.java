@@ -1,31 +1,28 @@
 package org.uitto.replicated.internal.behavior;
 
-import java.lang.reflect.Field;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.replicated.internal.copy.ChangeDetector;
 import org.uitto.replicated.internal.copy.ChangeDetector.Change;
+import org.uitto.replicated.internal.copy.ViewOfPart;
 
 /** Rejects a command whose handlers change a mutable state in a way that other replicas would not repeat. Serves one command. */
 final class MutationCheck<Event, State> {
     /** Ignores a field that Jackson skips, and an empty collection that a getter has put in place of null. */
     private static final ValueDiff.Rules WITHOUT_CACHES = new ValueDiff.Rules() {
         @Override
-        public boolean compares(Field field, Object replayed, Object live) {
-            Object value = ClassFields.read(field, live);
+        public boolean compares(FieldModel field, Object replayed, Object live) {
+            Object value = field.read(live);
             boolean isEmpty = (value instanceof Collection<?> collection && collection.isEmpty())
                     || (value instanceof Map<?, ?> map && map.isEmpty());
-            return ClassFields.isSerialized(field)
-                    && !(isEmpty && ClassFields.read(field, replayed) == null)
-                    && Arrays.stream(field.getAnnotations())
-                            .noneMatch(each ->
-                                    each.annotationType().getSimpleName().equals("JsonIgnore"));
+            return field.isSerialized() && !(isEmpty && field.read(replayed) == null) && !field.isIgnoredByJackson();
         }
     };
 
@@ -33,21 +30,16 @@ final class MutationCheck<Event, State> {
     private final StateIsolation<Event, State> isolation;
     private final MutableStateCopier copier;
     private final Predicate<State> isDeleted;
-    private final State given;
-    private final ChangeDetector handlerChanges;
 
-    /** @param given the copy that the command handler is about to get */
-    MutationCheck(Class<?> behavior, StateIsolation<Event, State> isolation, Predicate<State> isDeleted, State given) {
+    MutationCheck(Class<?> behavior, StateIsolation<Event, State> isolation, Predicate<State> isDeleted) {
         this.name = behavior.getName();
         this.isolation = isolation;
         this.copier = isolation.copier;
         this.isDeleted = isDeleted;
-        this.given = given;
-        this.handlerChanges = new ChangeDetector(given, isolation.declared.state());
     }
 
-    /** Checks the call of the command handler, which has returned {@code events} for a copy of {@code state}. */
-    void require(State state, Object command, List<Event> events) {
+    /** Checks the call of the command handler, which has returned {@code events} for {@code given}, a copy of {@code state}. */
+    void require(State state, State given, ChangeDetector handlerChanges, Object command, List<Event> events) {
         Optional<Change> change = handlerChanges.firstChange();
         if (change.isPresent()) {
             copier.changed(true, command, state, given, change.get());
@@ -75,17 +67,26 @@ final class MutationCheck<Event, State> {
     }
 
     /** Copies and snapshots split an object that a state holds twice, so a change would reach only one of the two places. */
-    private void requireNoChangeOfSharedObjects(State state, List<Event> events) {
+    void requireNoChangeOfSharedObjects(State state, List<Event> events) {
         State current = state;
         for (Event event : events) {
             current = isDeleted.test(current) ? isolation.emptyState : current;
-            if (current == null || isolation.isConstant(current)) {
+            if (current == null) {
                 current = isolation.apply(current, event);
+                continue;
+            }
+            Optional<State> next = isolation.applyToConstant(current, event);
+            if (next.isPresent()) {
+                current = next.get();
                 continue;
             }
             State copy = copier.copy(current, isolation.declared.state());
             ChangeDetector detector = new ChangeDetector(copy, isolation.declared.state());
-            current = isolation.applyInPlace(copy, event);
+            Map<ViewOfPart, Set<Object>> views = new HashMap<>();
+            copier.viewsOfParts().forEach(view -> views.put(view, view.valuesIn(copy)));
+            State after = isolation.applyInPlace(copy, event);
+            views.forEach((view, before) -> requireNotStale(view, before, after, detector, event));
+            current = after;
             Optional<Change> change = copier.changeOfSharedObject(detector);
             if (change.isPresent()) {
                 throw copier.refusal("The event handler of " + name + " changes "
@@ -94,6 +95,21 @@ final class MutationCheck<Event, State> {
                         + ". A snapshot stores each place separately, so they would diverge; nothing was persisted. Keep the"
                         + " object in one place and refer to it by key.");
             }
+        }
+    }
+
+    /** An event handler may change a collection if it also replaces the view of it, which had the values {@code before}. */
+    private void requireNotStale(
+            ViewOfPart view, Set<Object> before, State after, ChangeDetector detector, Event event) {
+        if (after != null
+                && !before.isEmpty()
+                && detector.firstChangeAt(view.viewed()::equals).isPresent()
+                && view.valuesIn(after).containsAll(before)) {
+            throw copier.refusal(
+                    "The event handler of " + name + " changes " + view.viewed() + " on "
+                            + event.getClass().getName() + ", and the field " + view.holder()
+                            + " holds a view of that collection. A snapshot stores the two separately, so the view would miss"
+                            + " the change; nothing was persisted. Return the view from a method instead, or store a copy, as with Set.copyOf.");
         }
     }
 }

@@ -53,6 +53,11 @@ final class StateIsolation<Event, State> {
         return ChangeDetector.unlessChanged(state, declared.state(), declared.changedConstant(), code);
     }
 
+    /** Returns the state after {@code event}; empty unless {@code state} is the constant empty state, and needs no copy. */
+    Optional<State> applyToConstant(State state, Event event) {
+        return isConstant(state) ? withConstant(state, () -> applyInPlace(state, event)) : Optional.empty();
+    }
+
     /** Calls a pure function with a state, which it cannot change. */
     Object compute(State state, Function<State, Object> function) {
         Optional<Object> result =
@@ -117,11 +122,9 @@ final class StateIsolation<Event, State> {
             owned = after == empty ? null : after;
             return after;
         }
-        if (isConstant(state)) {
-            Optional<State> after = withConstant(state, () -> applyInPlace(state, event));
-            if (after.isPresent()) {
-                return after.get();
-            }
+        Optional<State> fromConstant = applyToConstant(state, event);
+        if (fromConstant.isPresent()) {
+            return fromConstant.get();
         }
         Event ownEvent = copier.copyOfEvent(event, declared.event());
         State given = forCall(state, event);

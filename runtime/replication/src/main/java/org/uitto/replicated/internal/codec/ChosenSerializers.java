@@ -10,7 +10,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.RoundTripCandidateFinder;
@@ -58,9 +58,8 @@ final class ChosenSerializers {
                 && !Enum.class.isAssignableFrom(type)
                 && kryo.isRegistered(type)
                 && !kryo.hasCustomSerializer(type)
-                && ClassFields.of(type).stream()
-                        .anyMatch(field -> !ClassFields.isSerialized(field)
-                                && !unchecked.contains(field.getDeclaringClass().getName() + "." + field.getName()));
+                && ClassModel.of(type).fields().stream()
+                        .anyMatch(field -> !field.isSerialized() && !unchecked.contains(field.qualifiedName()));
     }
 
     /** Returns the serializer of {@code value}, or of its content if it is a wrapper; null for Kryo. */
@@ -85,17 +84,11 @@ final class ChosenSerializers {
         return handWritten;
     }
 
-    /** Returns whether {@code value}, which {@code serializer} writes, is proved to need no round trip. Only a command keeps its references. */
-    boolean isLossless(Serializer serializer, Object value) {
-        Object content = SerializerChoice.contentOf(value);
-        return kryo.bindings().isLossless(serializer, content == null ? value : content, isCommand);
-    }
-
     /** Returns whether such a serializer may change {@code value} or a part of it. */
     boolean mayChange(Object value) {
         Serializer serializer = boundTo(value);
         if (serializer != null) {
-            return !RoundTripCandidateFinder.isScalar(value.getClass()) && !isLossless(serializer, value);
+            return !RoundTripCandidateFinder.isScalar(value.getClass());
         } else if (handWritten.isEmpty() && !isCommand) {
             return false;
         }

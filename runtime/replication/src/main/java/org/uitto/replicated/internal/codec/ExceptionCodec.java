@@ -2,13 +2,9 @@ package org.uitto.replicated.internal.codec;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.lang.invoke.MethodType;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +22,10 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.ClassFields;
-import org.uitto.kryo.internal.PrivateAccess;
-import org.uitto.replicated.internal.copy.TypeLayout;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ExceptionBuilder;
+import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.ValueBuilder;
 
 /**
  * Serializes an exception that has no serializer: its class name, its message, its causes, and the fields of the application's classes.
@@ -79,7 +76,7 @@ final class ExceptionCodec {
         try {
             Output output = new Output(256, -1);
             output.writeString(exception.getClass().getName());
-            output.writeString(ownMessageOf(exception));
+            output.writeString(ExceptionBuilder.ownMessageOf(exception));
             Throwable cause = depth < MAX_DEPTH ? exception.getCause() : null;
             output.writeBoolean(cause != null);
             if (cause != null) {
@@ -106,13 +103,13 @@ final class ExceptionCodec {
         }
     }
 
-    private void writeFields(Output output, List<Field> fields, Object owner, int depth)
+    private void writeFields(Output output, List<FieldModel> fields, Object owner, int depth)
             throws KryoSerializationException {
         output.writeVarInt(fields.size(), true);
-        for (Field field : fields) {
+        for (FieldModel field : fields) {
             Output value = new Output(64, -1);
-            writeValue(value, field.getType(), ClassFields.read(field, owner), depth);
-            output.writeString(field.getName());
+            writeValue(value, field.type(), field.read(owner), depth);
+            output.writeString(field.name());
             output.writeVarInt(value.position(), true);
             output.writeBytes(value.toBytes());
         }
@@ -127,7 +124,7 @@ final class ExceptionCodec {
             output.writeString(((Enum<?>) value).name());
         } else if (declared.isRecord() && !isKnownEverywhere(declared) && depth < MAX_DEPTH) {
             output.writeByte(RECORD);
-            writeFields(output, ClassFields.of(declared), value, depth + 1);
+            writeFields(output, ClassModel.of(declared).fields(), value, depth + 1);
         } else {
             output.writeByte(VALUE);
             output.writeBytes(StoredValue.of(kryo.rest(value)).toBytes());
@@ -139,28 +136,12 @@ final class ExceptionCodec {
         return KryoSerializable.class.isAssignableFrom(type) ? kryo.isRegistered(type) : kryo.explicitIdOf(type) >= 0;
     }
 
-    /** Returns the message that the constructor got, which an overriding {@code getMessage} may extend. */
-    private static @Nullable String ownMessageOf(Throwable exception) throws Throwable {
-        Class<?> type = exception.getClass();
-        if (ClassFields.isJdk(type)) {
-            return exception.getMessage();
+    private static List<FieldModel> fieldsOf(Class<?> type) {
+        Class<?> base = ExceptionBuilder.inaccessibleBaseOf(type);
+        if (base != null) {
+            throw new IllegalArgumentException("the fields of " + base.getName() + " are not accessible");
         }
-        while (!ClassFields.isJdk(type.getSuperclass())) {
-            type = type.getSuperclass();
-        }
-        return (String) PrivateAccess.lookupIn(type)
-                .findSpecial(Throwable.class, "getMessage", MethodType.methodType(String.class), type)
-                .invoke(exception);
-    }
-
-    private static List<Field> fieldsOf(Class<?> type) {
-        for (Class<?> base = ClassFields.jdkBase(type); base != Throwable.class; base = base.getSuperclass()) {
-            if (Arrays.stream(base.getDeclaredFields())
-                    .anyMatch(field -> !Modifier.isStatic(field.getModifiers()) && ClassFields.isSerialized(field))) {
-                throw new IllegalArgumentException("the fields of " + base.getName() + " are not accessible");
-            }
-        }
-        return ClassFields.of(type).stream().filter(ClassFields::isSerialized).toList();
+        return ClassModel.of(type).serializedFields();
     }
 
     /** Returns the exception; empty if this process lacks its class, or cannot read its fields. */
@@ -184,12 +165,12 @@ final class ExceptionCodec {
         } catch (ClassNotFoundException e) {
             return new ThrowableNotSerializableException(Objects.requireNonNullElse(message, "null"), name, cause);
         }
-        List<Field> fields = fieldsOf(type);
-        Throwable exception = create(type, message, cause);
-        for (Field field : fields) {
-            Input value = valueOf(field, values);
+        List<FieldModel> fields = fieldsOf(type);
+        Throwable exception = ExceptionBuilder.create(type, message, cause, false);
+        for (FieldModel field : fields) {
+            Input value = valueOf(field.field(), values);
             if (value != null) {
-                field.set(exception, readValue(value, field.getType(), 0));
+                field.field().set(exception, readValue(value, field.type(), 0));
             }
         }
         return exception;
@@ -242,26 +223,11 @@ final class ExceptionCodec {
                 arguments.add(readValue(
                         Objects.requireNonNull(values.get(component.getName())), component.getType(), depth + 1));
             }
-            return TypeLayout.canonicalConstructorOf(declared).newInstance(arguments.toArray());
+            return ValueBuilder.canonicalConstructorOf(declared).newInstance(arguments.toArray());
         }
         return kind == NULL
                 ? null
                 : StoredValue.ofBytes(input.readBytes(input.limit() - input.position()), kryo)
                         .value(kryo);
-    }
-
-    /** Runs only a constructor of {@code Throwable}. The compiler refuses to link to the factory, which the JDK exports for serializers. */
-    private static Throwable create(
-            Class<? extends Throwable> type, @Nullable String message, @Nullable Throwable cause)
-            throws ReflectiveOperationException {
-        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-        Constructor<?> constructor =
-                (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                        .invoke(
-                                factory.getMethod("getReflectionFactory").invoke(null),
-                                type,
-                                Throwable.class.getDeclaredConstructor(
-                                        String.class, Throwable.class, boolean.class, boolean.class));
-        return type.cast(constructor.newInstance(message, cause, true, false));
     }
 }

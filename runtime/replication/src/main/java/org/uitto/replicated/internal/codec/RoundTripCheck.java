@@ -292,7 +292,7 @@ public final class RoundTripCheck {
         if (role.equals("state")) {
             return false;
         } else if (serializer != null) {
-            return !chosen.isLossless(serializer, value); // Such a value was applied without a round trip.
+            return true;
         }
         Set<String> accepted = new HashSet<>(unchecked);
         accepted.addAll(chosen.handWritten());

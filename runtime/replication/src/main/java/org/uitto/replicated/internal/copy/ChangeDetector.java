@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.copy;
 
-import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,8 +13,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.ClassFields;
-import org.uitto.replicated.internal.copy.TypeLayout.Kind;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ClassModel.Kind;
+import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
 
 /** Records the mutable parts of a value, to find out later which of them was changed. Transient fields are ignored. */
 @SuppressWarnings({"ReferenceEquality", "ArrayRecordComponent"}) // Parts are compared by identity.
@@ -32,12 +33,12 @@ public final class ChangeDetector {
     public record Change(FieldLocation place, String name) {}
 
     private record Pending(
-            Object value, DeclaredType declared, @Nullable Field holder, int depth) {}
+            Object value, DeclaredType declared, @Nullable FieldModel holder, int depth) {}
 
     private record Recorded(
             Object value,
-            TypeLayout layout,
-            @Nullable Field holder,
+            ClassModel model,
+            @Nullable FieldModel holder,
             @Nullable Object[] contents) {}
 
     private final List<Recorded> recorded = new ArrayList<>();
@@ -73,7 +74,7 @@ public final class ChangeDetector {
     }
 
     private <T> Optional<T> callAndRevert(Supplier<T> code, Runnable onReverted) {
-        if (!recorded.stream().allMatch(each -> each.layout.canRestore(each.value))) {
+        if (!recorded.stream().allMatch(each -> each.model.builder().canRestore(each.value))) {
             return Optional.empty();
         }
         T result;
@@ -85,7 +86,7 @@ public final class ChangeDetector {
             if (isChanged) {
                 recorded.stream()
                         .filter(each -> firstChangedPart(each) >= 0)
-                        .forEach(each -> each.layout.restore(each.value, each.contents));
+                        .forEach(each -> each.model.builder().restore(each.value, each.contents));
                 onReverted.run();
             }
         }
@@ -93,20 +94,20 @@ public final class ChangeDetector {
     }
 
     private void visit(Pending next, Deque<Pending> pending) {
-        TypeLayout layout = TypeLayout.of(next.value);
-        boolean isLeaf = layout.kind != Kind.OBJECT && next.declared.hasImmutableElements();
-        if (layout.kind == Kind.VALUE || (isLeaf && !layout.isMutable) || isVisited(next)) {
+        ClassModel model = ClassModel.of(next.value.getClass());
+        boolean isLeaf = model.kind() != Kind.OBJECT && next.declared.hasImmutableElements();
+        if (model.kind() == Kind.VALUE || (isLeaf && !model.isMutable()) || isVisited(next)) {
             return;
         }
-        @Nullable Object[] parts = contentsOf(next.value, layout);
-        if (layout.isMutable) {
-            recorded.add(new Recorded(next.value, layout, next.holder, parts));
+        @Nullable Object[] parts = contentsOf(next.value, model);
+        if (model.isMutable()) {
+            recorded.add(new Recorded(next.value, model, next.holder, parts));
         }
-        for (int i = 0; i < parts.length && !isLeaf && layout.kind != Kind.FLAT; i++) {
+        for (int i = 0; i < parts.length && !isLeaf && model.kind() != Kind.FLAT; i++) {
             Object part = parts[i];
-            DeclaredType type = layout.typeAt(i, next.value, next.declared);
-            Field field = layout.fieldAt(i);
-            if (part != null && !type.isImmutable() && !layout.isCacheAt(i)) {
+            DeclaredType type = model.typeAt(i, next.value, next.declared);
+            FieldModel field = model.fieldAt(i);
+            if (part != null && !type.isImmutable() && !model.isCacheAt(i)) {
                 pending.add(new Pending(part, type, field == null ? next.holder : field, next.depth + 1));
             }
         }
@@ -122,12 +123,12 @@ public final class ChangeDetector {
     }
 
     /** An opaque object without elements, such as a {@code Calendar}, shows its value in its hash code or text. */
-    private static @Nullable Object[] contentsOf(Object value, TypeLayout layout) {
-        if (layout.kind == Kind.FLAT) {
-            return new Object[] {layout.shallowCopy(value)};
+    private static @Nullable Object[] contentsOf(Object value, ClassModel model) {
+        if (model.kind() == Kind.FLAT) {
+            return new Object[] {model.builder().shallowCopy(value)};
         }
-        @Nullable Object[] parts = layout.partsOf(value);
-        return layout.kind == Kind.OPAQUE && parts.length == 0
+        @Nullable Object[] parts = model.partsOf(value);
+        return model.kind() == Kind.OPAQUE && parts.length == 0
                 ? new Object[] {value.hashCode(), value.toString()}
                 : parts;
     }
@@ -143,10 +144,9 @@ public final class ChangeDetector {
             int index = firstChangedPart(each);
             if (index >= 0) {
                 FieldLocation place = new FieldLocation(each.holder, each.value.getClass());
-                Field field = each.layout.fieldAt(index);
+                FieldModel field = each.model.fieldAt(index);
                 if (places.test(place)) {
-                    return Optional.of(
-                            new Change(place, field == null ? place.toString() : FieldLocation.nameOf(field)));
+                    return Optional.of(new Change(place, field == null ? place.toString() : field.qualifiedName()));
                 }
             }
         }
@@ -155,21 +155,21 @@ public final class ChangeDetector {
 
     private static int firstChangedPart(Recorded recorded) {
         @Nullable Object[] before = recorded.contents;
-        if (recorded.layout.kind == Kind.FLAT) {
-            boolean hasEquals =
-                    recorded.value.getClass().isArray() || ClassFields.overrides(recorded.value.getClass(), "equals");
+        if (recorded.model.kind() == Kind.FLAT) {
+            boolean hasEquals = recorded.value.getClass().isArray()
+                    || ClassModel.of(recorded.value.getClass()).overrides("equals");
             boolean isSame = hasEquals
                     ? Objects.deepEquals(before[0], recorded.value)
                     : String.valueOf(before[0]).equals(recorded.value.toString());
             return isSame ? -1 : 0;
         }
-        @Nullable Object[] now = contentsOf(recorded.value, recorded.layout);
+        @Nullable Object[] now = contentsOf(recorded.value, recorded.model);
         if (now.length != before.length) {
             return 0;
         }
         for (int i = 0; i < now.length; i++) {
             Object part = now[i];
-            if (part != before[i] && !recorded.layout.isCacheAt(i) && !isEqual(part, before[i], recorded)) {
+            if (part != before[i] && !recorded.model.isCacheAt(i) && !isEqual(part, before[i], recorded)) {
                 return i;
             }
         }
@@ -179,9 +179,9 @@ public final class ChangeDetector {
     /** Boxed primitives, and the entries that a library collection creates while it is iterated, are new objects each time. */
     private static boolean isEqual(@Nullable Object part, @Nullable Object before, Recorded in) {
         return part != null
-                && (TypeLayout.of(part).kind == Kind.VALUE
-                        || in.layout.kind == Kind.OPAQUE
-                        || in.layout.kind == Kind.LIBRARY)
+                && (ClassModel.of(part.getClass()).kind() == Kind.VALUE
+                        || in.model.kind() == Kind.OPAQUE
+                        || in.model.kind() == Kind.LIBRARY)
                 && part.equals(before);
     }
 }

@@ -1,9 +1,7 @@
 package org.uitto.replicated.internal.copy;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -18,7 +16,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ValueDiff;
 
 /** Replaces views of other collections, such as {@code subList}, {@code keySet} and {@code unmodifiableList}, by their present contents. */
@@ -28,38 +27,36 @@ final class CollectionViews {
     private static final ClassValue<Boolean> IS_VIEW = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            if (!isCollection(type) || hasSpecialInterface(type)) {
+            if (!ClassModel.isCollection(type) || hasSpecialInterface(type)) {
                 return false;
             }
             boolean isHidden = !Modifier.isPublic(type.getModifiers())
-                    && (ClassFields.isJdk(type) || type.getPackageName().equals("com.google.common.collect"));
+                    && (ClassModel.isJdk(type) || type.getPackageName().equals("com.google.common.collect"));
             boolean capturesOwner = !ValueDiff.extendsJdkContainer(type)
-                    && ClassFields.of(type).stream().anyMatch(Field::isSynthetic);
-            TypeLayout.Kind kind = TypeLayout.kindOf(type);
+                    && ClassModel.of(type).fields().stream().anyMatch(FieldModel::isSynthetic);
+            ClassModel.Kind kind = ClassModel.of(type).kind();
             return type.getName().startsWith(UNMODIFIABLE)
-                    || (kind == TypeLayout.Kind.OPAQUE && (isHidden || capturesOwner))
-                    || (kind == TypeLayout.Kind.OBJECT && capturesOwner);
+                    || (kind == ClassModel.Kind.OPAQUE && (isHidden || capturesOwner))
+                    || (kind == ClassModel.Kind.OBJECT && capturesOwner);
         }
     };
 
     private CollectionViews() {}
 
-    private static boolean isCollection(Class<?> type) {
-        return Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type);
-    }
-
     /** Returns whether it is a kind of collection that no replacement is, such as a {@code Queue} or Guava's {@code BiMap}. */
     private static boolean hasSpecialInterface(Class<?> type) {
         boolean isSpecial = type.isInterface()
-                && isCollection(type)
+                && ClassModel.isCollection(type)
                 && Stream.of(ArrayList.class, TreeSet.class, TreeMap.class).noneMatch(type::isAssignableFrom);
-        return isSpecial
-                || Stream.concat(Stream.ofNullable(type.getSuperclass()), Arrays.stream(type.getInterfaces()))
-                        .anyMatch(CollectionViews::hasSpecialInterface);
+        return isSpecial || ClassModel.supertypesOf(type).anyMatch(CollectionViews::hasSpecialInterface);
     }
 
     static boolean isView(Object value) {
         return IS_VIEW.get(value.getClass());
+    }
+
+    static boolean isUnmodifiable(Object view) {
+        return view.getClass().getName().startsWith(UNMODIFIABLE);
     }
 
     /** Returns an ordinary collection with the elements of {@code view}, in their order. */
@@ -76,7 +73,7 @@ final class CollectionViews {
 
     /** Returns {@code contents}, which is unmodifiable if {@code view} is. */
     static Object like(Object view, Object contents) {
-        if (!view.getClass().getName().startsWith(UNMODIFIABLE)) {
+        if (!isUnmodifiable(view)) {
             return contents;
         } else if (contents instanceof NavigableMap<?, ?> map) {
             return view instanceof NavigableMap
@@ -91,7 +88,9 @@ final class CollectionViews {
         } else if (contents instanceof Set<?> set) {
             return Collections.unmodifiableSet(set);
         }
-        List<?> list = (List<?>) contents;
-        return view instanceof List ? Collections.unmodifiableList(list) : Collections.unmodifiableCollection(list);
+
+        return view instanceof List
+                ? Collections.unmodifiableList((List<?>) contents)
+                : Collections.unmodifiableCollection((Collection<?>) contents);
     }
 }

@@ -1,17 +1,19 @@
 package org.uitto.replicated.internal.copy;
 
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.copy.TypeLayout.Kind;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ClassModel.Kind;
+import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
 
 /**
  * A copy of the mutable parts of a value. Immutable parts are shared, so the copy of an immutable value is that value.
@@ -27,7 +29,7 @@ public final class DeepCopy {
     /** Copying this many elements of a primitive array costs about as much as copying one object. */
     private static final int ARRAY_ELEMENTS_PER_VALUE = 64;
 
-    private record Copied(@Nullable Field holder, Object copy, boolean isInCache) {}
+    private record Copied(@Nullable FieldModel holder, Object copy, boolean isInCache) {}
 
     private final long maxSize;
     private final boolean copiesViews;
@@ -38,6 +40,7 @@ public final class DeepCopy {
     private boolean hasScannedPersistent;
     private boolean isTooDeep;
     private @Nullable IdentityHashMap<Object, Copied> copied;
+    private @Nullable IdentityHashMap<Object, FieldModel> views;
     private int cacheDepth;
     private Set<FieldLocation> sharedPlaces = Set.of();
 
@@ -97,25 +100,48 @@ public final class DeepCopy {
         return sharedPlaces;
     }
 
-    private Object copy(Object original, DeclaredType declared, @Nullable Field holder, int depth) {
-        TypeLayout layout = TypeLayout.of(original);
-        if (layout.kind == Kind.VALUE || isTooDeep) {
+    /** Returns the fields in which the original holds a view of one of its mutable collections. */
+    public Set<ViewOfPart> viewsOfParts() {
+        IdentityHashMap<Object, Copied> mutable = copied;
+        return views == null || mutable == null
+                ? Set.of()
+                : ViewOfPart.find(views, mutable.keySet(), part -> Objects.requireNonNull(mutable.get(part)).holder);
+    }
+
+    /** A wrapper in a transient field shows the copy of its collection, as the one would that is created after a snapshot. */
+    private Object copyCachedWrapper(Object wrapper, DeclaredType declared, FieldModel holder, int depth) {
+        Object wrapped = ViewOfPart.Unwrapper.create().unwrap(wrapper);
+        return wrapped != null && ClassModel.of(wrapped.getClass()).kind() == Kind.COLLECTION
+                ? CollectionViews.like(wrapper, copy(wrapped, declared, holder, depth))
+                : incomplete(wrapper);
+    }
+
+    private Object copy(Object original, DeclaredType declared, @Nullable FieldModel holder, int depth) {
+        ClassModel model = ClassModel.of(original.getClass());
+        if (model.kind() == Kind.VALUE || isTooDeep) {
             return original;
         } else if (depth > MAX_DEPTH) {
             isTooDeep = true;
             return incomplete(original);
         } else if (copiesViews && CollectionViews.isView(original)) {
             return CollectionViews.like(original, copy(CollectionViews.contentsOf(original), declared, holder, depth));
+        } else if (holder != null && !model.isObject() && CollectionViews.isView(original)) {
+            if (cacheDepth == 0) {
+                views = views == null ? new IdentityHashMap<>(4) : views;
+                views.put(original, holder);
+            } else if (CollectionViews.isUnmodifiable(original)) {
+                return copyCachedWrapper(original, declared, holder, depth);
+            }
         }
-        if (!layout.isMutable || depth == 0 || size > maxSize) {
-            return copyOnce(original, layout, declared, holder, depth);
+        if (!model.isMutable() || depth == 0 || size > maxSize) {
+            return copyOnce(original, model, declared, holder, depth);
         }
         copied = copied == null ? new IdentityHashMap<>(4) : copied;
         Copied earlier = copied.get(original);
         boolean isInCache = cacheDepth > 0;
         boolean staysShared = earlier != null && (isInCache || earlier.isInCache);
         Object copy =
-                earlier != null && staysShared ? earlier.copy : copyOnce(original, layout, declared, holder, depth);
+                earlier != null && staysShared ? earlier.copy : copyOnce(original, model, declared, holder, depth);
         if (earlier != null && !staysShared) {
             sharedPlaces = sharedPlaces.isEmpty() ? new HashSet<>() : sharedPlaces;
             sharedPlaces.add(new FieldLocation(earlier.holder, original.getClass()));
@@ -128,37 +154,37 @@ public final class DeepCopy {
     }
 
     private Object copyOnce(
-            Object original, TypeLayout layout, DeclaredType declared, @Nullable Field holder, int depth) {
-        if (layout.kind == Kind.FLAT && !mayChange.test(original)) {
+            Object original, ClassModel model, DeclaredType declared, @Nullable FieldModel holder, int depth) {
+        if (model.kind() == Kind.FLAT && !mayChange.test(original)) {
             return original;
-        } else if (layout.kind == Kind.FLAT) {
+        } else if (model.kind() == Kind.FLAT) {
             size += original.getClass().isArray() ? Array.getLength(original) / ARRAY_ELEMENTS_PER_VALUE : 0;
-            return size > maxSize ? incomplete(original) : layout.shallowCopy(original);
-        } else if (layout.kind == Kind.OPAQUE) {
-            size += layout.partsOf(original).length;
+            return size > maxSize ? incomplete(original) : model.builder().shallowCopy(original);
+        } else if (model.kind() == Kind.OPAQUE) {
+            size += model.partsOf(original).length;
             return incomplete(original);
-        } else if (layout.kind != Kind.OBJECT && layout.kind != Kind.LIBRARY && declared.hasImmutableElements()) {
-            if (layout.kind != Kind.COLLECTION || !mayChange.test(original)) {
+        } else if (model.kind() != Kind.OBJECT && model.kind() != Kind.LIBRARY && declared.hasImmutableElements()) {
+            if (model.kind() != Kind.COLLECTION || !mayChange.test(original)) {
                 return original;
             }
             size += original instanceof Map<?, ?> map ? 2L * map.size() : ((Collection<?>) original).size();
-            return layout.shallowCopy(original);
+            return model.builder().shallowCopy(original);
         }
-        return copyParts(original, layout, declared, holder, depth);
+        return copyParts(original, model, declared, holder, depth);
     }
 
     private Object copyParts(
-            Object original, TypeLayout layout, DeclaredType declared, @Nullable Field holder, int depth) {
-        @Nullable Object[] parts = layout.partsOf(original);
+            Object original, ClassModel model, DeclaredType declared, @Nullable FieldModel holder, int depth) {
+        @Nullable Object[] parts = model.partsOf(original);
         size += parts.length;
-        hasScannedPersistent |= layout.kind == Kind.PERSISTENT;
+        hasScannedPersistent |= model.kind() == Kind.PERSISTENT;
         boolean hasCopiedPart = false;
         for (int i = 0; i < parts.length; i++) {
             Object part = parts[i];
-            DeclaredType type = layout.typeAt(i, original, declared);
-            Field field = layout.fieldAt(i);
+            DeclaredType type = model.typeAt(i, original, declared);
+            FieldModel field = model.fieldAt(i);
             if (part != null && !type.isImmutable() && !isService(field, part)) {
-                int step = layout.isCacheAt(i) ? 1 : 0;
+                int step = model.isCacheAt(i) ? 1 : 0;
                 cacheDepth += step;
                 parts[i] = copy(part, type, field == null ? holder : field, depth + 1);
                 cacheDepth -= step;
@@ -168,37 +194,44 @@ public final class DeepCopy {
                 hasCopiedPart |= parts[i] != part;
             }
         }
-        if (layout.kind == Kind.PERSISTENT && hasCopiedPart && (!layout.hasFactory() || size > maxSize)) {
+        if (original instanceof Throwable && !model.builder().canBuild()) {
+            if (hasCopiedPart && copiesViews) { // It leaves the handler, so it may hold the copies itself.
+                model.builder().restore(original, parts);
+            }
+            return hasCopiedPart && !copiesViews ? incomplete(original) : original;
+        } else if (model.kind() == Kind.PERSISTENT
+                && hasCopiedPart
+                && (!model.builder().canBuild() || size > maxSize)) {
             return incomplete(original);
         } else if (!hasCopiedPart && !mayChange.test(original)) {
             return original;
-        } else if (layout.kind == Kind.COLLECTION && !hasCopiedPart) {
-            return layout.shallowCopy(original);
+        } else if (model.kind() == Kind.COLLECTION && !hasCopiedPart) {
+            return model.builder().shallowCopy(original);
         }
-        return hasCopiedPart || layout.isMutable ? layout.withParts(original, parts) : original;
+        return hasCopiedPart || model.isMutable() ? model.builder().withParts(original, parts) : original;
     }
 
     /**
      * A transient field holds a cache of the value if it holds a container, or an object of the package of its class. Anything else
      * there is a logger, a clock or the like.
      */
-    private static boolean isService(@Nullable Field field, Object part) {
-        if (field == null || !Modifier.isTransient(field.getModifiers())) {
+    private static boolean isService(@Nullable FieldModel field, Object part) {
+        if (field == null || !field.isTransient()) {
             return false;
         }
-        Kind kind = TypeLayout.of(part).kind;
+        Kind kind = ClassModel.of(part.getClass()).kind();
         boolean isCache = part instanceof Collection
                 || part instanceof Map
                 || part instanceof AtomicReference
                 || part.getClass()
                         .getPackageName()
-                        .equals(field.getDeclaringClass().getPackageName());
+                        .equals(field.field().getDeclaringClass().getPackageName());
         return (kind == Kind.OBJECT || kind == Kind.OPAQUE) && !isCache;
     }
 
     /** A field or an array may be declared with the class of a view, which its replacement does not have. */
-    private static boolean canHold(Object container, @Nullable Field field, @Nullable Object part) {
-        Class<?> type = field == null ? container.getClass().getComponentType() : field.getType();
+    private static boolean canHold(Object container, @Nullable FieldModel field, @Nullable Object part) {
+        Class<?> type = field == null ? container.getClass().getComponentType() : field.type();
         return type == null || type.isPrimitive() || type.isInstance(part);
     }
 

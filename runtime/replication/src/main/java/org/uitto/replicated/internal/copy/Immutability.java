@@ -1,12 +1,13 @@
 package org.uitto.replicated.internal.copy;
 
-import java.lang.reflect.Field;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.ClassFields;
-import org.uitto.replicated.internal.copy.TypeLayout.Kind;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ClassModel.Kind;
+import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
 
 /**
  * Proves a value immutable by inspecting only what it does not share with another immutable value. Two versions of a persistent
@@ -32,8 +33,8 @@ public final class Immutability {
     /** @param slot the declared class of a part of a node, which tells the node's own arrays from elements that are arrays */
     private static boolean follows(
             Object value, @Nullable Object known, Class<?> slot, DeclaredType declared, int depth) {
-        TypeLayout layout = TypeLayout.of(value);
-        if (value == known || layout.kind == Kind.VALUE || (slot.isArray() && layout.kind == Kind.FLAT)) {
+        ClassModel model = ClassModel.of(value.getClass());
+        if (value == known || model.kind() == Kind.VALUE || (slot.isArray() && model.kind() == Kind.FLAT)) {
             return true;
         } else if (depth > MAX_DEPTH) {
             return false;
@@ -41,19 +42,19 @@ public final class Immutability {
         boolean isNode = slot.isArray()
                 || value.getClass() == SimpleImmutableEntry.class
                 || (NODE_PACKAGES.contains(value.getClass().getPackageName())
-                        && !ClassFields.of(value.getClass()).isEmpty());
-        if (!isNode && (layout.kind != Kind.OBJECT || layout.isMutable)) {
+                        && !ClassModel.of(value.getClass()).fields().isEmpty());
+        if (!isNode && (model.kind() != Kind.OBJECT || model.isMutable())) {
             DeepCopy copy = new DeepCopy(value, declared, Long.MAX_VALUE);
             return copy.isComplete() && copy.value() == value;
         }
-        @Nullable Object[] parts = isNode ? partsOfNode(value) : layout.partsOf(value);
+        @Nullable Object[] parts = isNode ? partsOfNode(value) : model.partsOf(value);
         @Nullable
         Object[] knownParts = known == null || known.getClass() != value.getClass()
                 ? new Object[0]
-                : isNode ? partsOfNode(known) : layout.partsOf(known);
+                : isNode ? partsOfNode(known) : model.partsOf(known);
         for (int i = 0; i < parts.length; i++) {
             Object part = parts[i];
-            DeclaredType type = isNode ? DeclaredType.UNKNOWN : layout.typeAt(i, value, declared);
+            DeclaredType type = isNode ? DeclaredType.UNKNOWN : model.typeAt(i, value, declared);
             if (part == null || part == known || type.isImmutable() || (isNode && contains(knownParts, part))) {
                 continue;
             }
@@ -71,10 +72,10 @@ public final class Immutability {
         } else if (node instanceof SimpleImmutableEntry<?, ?> entry) {
             return new Object[] {entry.getKey(), entry.getValue()};
         }
-        List<Field> fields = ClassFields.of(node.getClass());
+        List<FieldModel> fields = ClassModel.of(node.getClass()).fields();
         @Nullable Object[] parts = new Object[fields.size()];
         for (int i = 0; i < parts.length; i++) {
-            Object part = ClassFields.read(fields.get(i), node);
+            Object part = fields.get(i).read(node);
             // A map caches its entry set, which refers back to it.
             boolean isView = part instanceof Set && part.getClass().getEnclosingClass() == node.getClass();
             parts[i] = isView ? null : part;
@@ -83,10 +84,10 @@ public final class Immutability {
     }
 
     private static Class<?> slotAt(int index, Object node, Class<?> slot) {
-        List<Field> fields = ClassFields.of(node.getClass());
+        List<FieldModel> fields = ClassModel.of(node.getClass()).fields();
         return slot.isArray()
                 ? slot.getComponentType()
-                : index < fields.size() ? fields.get(index).getType() : Object.class;
+                : index < fields.size() ? fields.get(index).type() : Object.class;
     }
 
     private static boolean contains(@Nullable Object[] parts, Object part) {

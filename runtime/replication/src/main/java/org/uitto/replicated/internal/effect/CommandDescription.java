@@ -14,7 +14,7 @@ import org.uitto.kryo.KryoCodec;
 public record CommandDescription(
         long content, long classes, int classId, boolean isSupplied, List<Integer> removed, List<Integer> unordered) {
     public static CommandDescription of(KryoCodec codec, Object command, boolean isSupplied) {
-        CommandDigest digest = new CommandDigest(codec, command, Set.of(), Set.of());
+        CommandDigest digest = new CommandDigest(codec, command, Set.of(), Set.of(), false);
         return new CommandDescription(
                 digest.content(),
                 digest.classes(),

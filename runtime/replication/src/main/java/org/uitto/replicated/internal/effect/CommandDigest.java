@@ -4,21 +4,14 @@ import static org.uitto.kryo.internal.StructuralChecksum.combine;
 import static org.uitto.kryo.internal.StructuralChecksum.ofText;
 
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
-import java.lang.reflect.GenericArrayType;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -26,14 +19,17 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Removed;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.CollectionContents;
+import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.StructuralChecksum;
@@ -62,7 +58,7 @@ public final class CommandDigest {
      * @param isOnlyForKryo whether an annotation hides it from Jackson
      */
     private record Property(
-            Field field, long name, @Nullable Object absent, boolean isDeclaredOrdered, boolean isOnlyForKryo) {}
+            FieldModel field, long name, @Nullable Object absent, boolean isDeclaredOrdered, boolean isOnlyForKryo) {}
 
     /** @param definition a hash of the names and types in the class */
     private record Description(List<Property> properties, List<String> removed, long definition) {}
@@ -80,8 +76,7 @@ public final class CommandDigest {
     private static final ClassValue<Family> FAMILIES = new ClassValue<>() {
         @Override
         protected Family computeValue(Class<?> type) {
-            Set<Class<?>> classes = new HashSet<>();
-            collect(type, classes);
+            Set<Class<?>> classes = ClassModel.reachable(List.of(type), CommandDigest::classesNamedBy);
             return new Family(classes, definitionOf(classes));
         }
     };
@@ -97,6 +92,8 @@ public final class CommandDigest {
     /** The depths of the objects that enclose the current one, to detect cycles. */
     private final IdentityHashMap<Object, Integer> enclosing = new IdentityHashMap<>(4);
 
+    private final boolean countsEmpty;
+    private boolean hasAbsentOptional;
     private final long content;
 
     /**
@@ -104,8 +101,11 @@ public final class CommandDigest {
      *
      * @param removed the places whose values do not count
      * @param unordered the places where the order of elements does not count
+     * @param countsEmpty whether an empty {@code Optional} differs from null. It does not in a stored digest
      */
-    public CommandDigest(KryoCodec codec, Object command, Set<Integer> removed, Set<Integer> unordered) {
+    public CommandDigest(
+            KryoCodec codec, Object command, Set<Integer> removed, Set<Integer> unordered, boolean countsEmpty) {
+        this.countsEmpty = countsEmpty;
         this.codec = codec;
         this.removed = removed;
         this.unordered = unordered;
@@ -116,6 +116,11 @@ public final class CommandDigest {
     /** Returns the hash of the command's values. */
     public long content() {
         return content;
+    }
+
+    /** Returns whether a field holds an empty {@code Optional}, or null in place of one. */
+    public boolean hasAbsentOptional() {
+        return hasAbsentOptional;
     }
 
     /** Returns a hash that differs between versions of the command's classes. */
@@ -207,7 +212,7 @@ public final class CommandDigest {
                 sum = combine(sum, digest(Array.get(value, i), 0, false, false));
             }
             return sum;
-        } else if (ClassFields.isJdk(type) || value instanceof ScalaNumber) { // Scala's numbers have caches.
+        } else if (ClassModel.isJdk(type) || value instanceof ScalaNumber) { // Scala's numbers have caches.
             return value instanceof Throwable exception
                     ? combine(ofText(type.getName()), ofException(exception))
                     : ofLibraryValue(value);
@@ -222,10 +227,10 @@ public final class CommandDigest {
                     && (!codec.isRegistered(type) || codec.bindings().delegateFor(value) != null)) {
                 continue;
             }
-            Object part = ClassFields.read(property.field, value);
+            Object part = property.field.read(value);
             long place = combine(identity, property.name);
             if (!isAbsent(part, property) && !isRemoved(identity, property)) {
-                boolean isLoose = property.field.getType().isAssignableFrom(Collection.class);
+                boolean isLoose = property.field.type().isAssignableFrom(Collection.class);
                 sum += combine(place, digest(part, place, property.isDeclaredOrdered, isLoose));
             }
         }
@@ -237,16 +242,18 @@ public final class CommandDigest {
         return combine(digest(exception.getMessage(), 0, false, false), digest(exception.getCause(), 0, false, false));
     }
 
-    private static boolean isAbsent(@Nullable Object part, Property property) {
+    private boolean isAbsent(@Nullable Object part, Property property) {
         if (property.absent != null) {
             return property.absent.equals(part);
         }
-        return part == null || isIgnored(part) || EMPTY.stream().anyMatch(empty -> empty.equals(part));
+        boolean isEmpty = EMPTY.stream()
+                .anyMatch(empty -> part == null ? property.field.type().isInstance(empty) : empty.equals(part));
+        hasAbsentOptional |= isEmpty;
+        return part == null || isIgnored(part) || (isEmpty && !countsEmpty);
     }
 
     private boolean isRemoved(long identity, Property property) {
-        return !removed.isEmpty()
-                && removed.contains(Long.hashCode(combine(identity, ofText(property.field.getName()))));
+        return !removed.isEmpty() && removed.contains(Long.hashCode(combine(identity, ofText(property.field.name()))));
     }
 
     @SuppressWarnings("JavaUtilDate")
@@ -280,7 +287,7 @@ public final class CommandDigest {
 
     private static long nameOf(Enum<?> constant) {
         for (Property property : DESCRIPTIONS.get(constant.getDeclaringClass()).properties) {
-            if (property.field.getName().equals(constant.name())) {
+            if (property.field.name().equals(constant.name())) {
                 return property.name;
             }
         }
@@ -288,26 +295,20 @@ public final class CommandDigest {
     }
 
     private static Description describe(Class<?> type) {
-        List<Field> fields = type.isEnum()
-                ? Arrays.stream(type.getDeclaredFields())
-                        .filter(Field::isEnumConstant)
-                        .toList()
-                : ClassFields.of(type).stream()
-                        .filter(field -> ClassFields.isSerialized(field) && !ScalaClasses.isLazyVal(field))
-                        .toList();
-        List<Field> forJackson = type.isEnum() ? fields : StructuralChecksum.serializedFields(type);
+        ClassModel model = ClassModel.of(type);
+        List<FieldModel> fields = type.isEnum() ? model.constants() : model.serializedFields();
         List<Property> properties = new ArrayList<>();
         long definition = 0;
-        for (Field field : fields) {
-            String declared = field.getGenericType().getTypeName();
+        for (FieldModel field : fields) {
+            String declared = field.field().getGenericType().getTypeName();
             long name = firstNameOf(field, fields);
             properties.add(new Property(
                     field,
                     name,
-                    field.getType().isPrimitive() ? Array.get(Array.newInstance(field.getType(), 1), 0) : null,
+                    field.type().isPrimitive() ? Array.get(Array.newInstance(field.type(), 1), 0) : null,
                     ORDERED_TYPE.matcher(declared).find(),
-                    !forJackson.contains(field)));
-            definition += combine(combine(name, ofText(field.getName())), ofText(declared));
+                    !type.isEnum() && field.isOmittedFromDigests()));
+            definition += combine(combine(name, ofText(field.name())), ofText(declared));
         }
         Removed removed = type.getAnnotation(Removed.class);
         return new Description(
@@ -317,21 +318,22 @@ public final class CommandDigest {
     }
 
     /** Returns the hash of the first former name, unless another field has that name. One of a superclass may have the same name. */
-    private static long firstNameOf(Field field, List<Field> all) {
+    private static long firstNameOf(FieldModel field, List<FieldModel> all) {
         String first = formerNameOf(field);
-        List<Field> others = all.stream().filter(other -> !other.equals(field)).toList();
+        List<FieldModel> others =
+                all.stream().filter(other -> !other.equals(field)).toList();
         boolean isTaken = others.stream()
                 .anyMatch(other ->
-                        other.getName().equals(first) || formerNameOf(other).equals(first));
+                        other.name().equals(first) || formerNameOf(other).equals(first));
         long namesakes = all.subList(0, all.indexOf(field)).stream()
-                .filter(other -> other.getName().equals(field.getName()))
+                .filter(other -> other.name().equals(field.name()))
                 .count();
-        return ofText(isTaken ? field.getName() : first) + namesakes;
+        return ofText(isTaken ? field.name() : first) + namesakes;
     }
 
-    private static String formerNameOf(Field field) {
-        Formerly formerly = field.getAnnotation(Formerly.class);
-        return formerly == null || formerly.value().length == 0 ? field.getName() : formerly.value()[0];
+    private static String formerNameOf(FieldModel field) {
+        Formerly formerly = field.field().getAnnotation(Formerly.class);
+        return formerly == null || formerly.value().length == 0 ? field.name() : formerly.value()[0];
     }
 
     private static long definitionOf(Set<Class<?>> classes) {
@@ -342,31 +344,12 @@ public final class CommandDigest {
         return sum;
     }
 
-    private static void collect(@Nullable Type declared, Set<Class<?>> found) {
-        List<Type> next = new ArrayList<>();
-        if (declared instanceof ParameterizedType generic && generic.getRawType() != ActorRef.class) {
-            next.add(generic.getRawType());
-            next.addAll(List.of(generic.getActualTypeArguments()));
-        } else if (declared instanceof GenericArrayType array) {
-            next.add(array.getGenericComponentType());
-        } else if (declared instanceof WildcardType wildcard) {
-            next.addAll(List.of(wildcard.getUpperBounds()));
-        } else if (declared instanceof Class<?> type && type.isArray()) {
-            next.add(type.getComponentType());
-        } else if (declared instanceof Class<?> type && !ClassFields.isJdk(type) && found.add(type)) {
-            try {
-                next.add(type.getSuperclass());
-                next.addAll(List.of(type.getInterfaces()));
-                next.addAll(List.of(Objects.requireNonNullElse(type.getPermittedSubclasses(), new Class<?>[0])));
-                DESCRIPTIONS.get(type).properties.stream()
-                        .filter(property -> !property.isOnlyForKryo) // It may be a service, with countless classes.
-                        .flatMap(property -> ClassFields.declaredTypesOf(property.field))
-                        .forEach(next::add);
-            } catch (NoClassDefFoundError | TypeNotPresentException e) {
-                found.remove(type); // A library's class may name an optional dependency.
-                return;
-            }
-        }
-        next.forEach(each -> collect(each, found));
+    private static Stream<Class<?>> classesNamedBy(Class<?> type) {
+        Stream<Class<?>> ofFields = DESCRIPTIONS.get(type).properties.stream()
+                .filter(property -> !property.isOnlyForKryo) // It may be a service, with countless classes.
+                .flatMap(property -> DeclaredType.candidatesOf(property.field.field()))
+                .flatMap(declared -> declared.classes(
+                        each -> each.raw() != ActorRef.class || each.arguments().isEmpty()));
+        return Stream.concat(ofFields, Stream.concat(ClassModel.supertypesOf(type), ClassModel.permittedBy(type)));
     }
 }

@@ -95,13 +95,22 @@ record FirstCommand(
             if (hasSameFingerprint || (first == null && hasChecksum(repeat, fingerprint))) {
                 return Match.SAME;
             }
-            return bytes.length == 0 ? Match.DIFFERENT_CHECKSUM : compareValues(codec, repeat, second);
+            return bytes.length == 0 ? Match.DIFFERENT_CHECKSUM : compareValues(codec, repeat, second, false);
         } else if (first.isSupplied() && second.isSupplied()) {
             return hasSameFingerprint ? Match.SAME : Match.DIFFERENT;
         } else if (first.content() == second.content()) {
-            return Match.SAME;
+            // The content is the same for null and an empty Optional, but the checksum of protocol version 4 is not.
+            boolean mayDiffer = !hasSameFingerprint
+                    && !first.isSupplied()
+                    && !second.isSupplied()
+                    && first.classes() == second.classes()
+                    && new CommandDigest(codec, repeat.message(), Set.of(), Set.of(), false).hasAbsentOptional();
+            if (!mayDiffer) {
+                return Match.SAME;
+            }
+            return hasCallersClasses ? compareValues(codec, repeat, second, true) : Match.UNKNOWN;
         } else if (first.isSupplied() || second.isSupplied()) { // Such commands may differ in what does not count.
-            return compareValues(codec, repeat, second) == Match.SAME ? Match.SAME : Match.UNKNOWN;
+            return compareValues(codec, repeat, second, false) == Match.SAME ? Match.SAME : Match.UNKNOWN;
         } else if (first.classId() != second.classId() && first.classId() >= 0 && second.classId() >= 0) {
             return Match.DIFFERENT;
         }
@@ -111,12 +120,13 @@ record FirstCommand(
                 && !(hasCallersClasses && second.unordered().isEmpty() && hasClasses(codec, repeat, second))) {
             return Match.DIFFERENT; // The difference may be in a field that a leader skips, or in a list next to a set.
         }
-        Match match = compareValues(codec, repeat, second);
+        Match match = compareValues(codec, repeat, second, false);
         return match == Match.UNKNOWN && haveSameClasses ? Match.DIFFERENT : match;
     }
 
     /** Compares both commands as this node's classes read them, without what either caller has removed or left unordered. */
-    private Match compareValues(KryoCodec codec, KeyedCommand repeat, @Nullable CommandDescription second) {
+    private Match compareValues(
+            KryoCodec codec, KeyedCommand repeat, @Nullable CommandDescription second, boolean countsEmpty) {
         if (bytes.length == 0) {
             return Match.UNKNOWN;
         }
@@ -131,8 +141,8 @@ record FirstCommand(
         try {
             Object stored = StoredValue.ofBytes(bytes, codec).value(codec);
             Object received = codec.wake(codec.rest(repeat.message()));
-            return new CommandDigest(codec, stored, removed, unordered).content()
-                            == new CommandDigest(codec, received, removed, unordered).content()
+            return new CommandDigest(codec, stored, removed, unordered, countsEmpty).content()
+                            == new CommandDigest(codec, received, removed, unordered, countsEmpty).content()
                     ? Match.SAME
                     : Match.DIFFERENT;
         } catch (KryoSerializationException e) {

@@ -16,12 +16,12 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.SizeLimit;
+import org.uitto.kryo.internal.ValueBuilder;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.ErrorReplies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.copy.TypeLayout;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.Step;
@@ -140,7 +140,7 @@ final class KeyHandler {
         }
 
         private Object withReplyTo(Object message, ActorRef<Object> other) {
-            return recorder == null ? message : TypeLayout.replacePart(message, recorder.original, other);
+            return recorder == null ? message : ValueBuilder.replacePart(message, recorder.original, other);
         }
 
         private Step repeatReply(Outcome outcome, RecordingRef replyTo) {

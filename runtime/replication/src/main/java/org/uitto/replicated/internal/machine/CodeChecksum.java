@@ -2,26 +2,20 @@ package org.uitto.replicated.internal.machine;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Field;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 
@@ -85,36 +79,22 @@ public final class CodeChecksum {
      * Returns the application classes that are reachable through fields, their type arguments, sealed families and nesting, excluding the JDK and libraries.
      */
     private Collection<Class<?>> all() {
-        TreeSet<Class<?>> found = new TreeSet<>(Comparator.comparing(Class::getName));
-        Deque<Class<?>> next = new ArrayDeque<>(roots);
-        while (!next.isEmpty()) {
-            Class<?> type = next.remove();
-            while (type.isArray()) {
-                type = type.getComponentType();
-            }
-            if (!type.isPrimitive() && type.getClassLoader() != null && isApplicationClass(type) && found.add(type)) {
-                next.addAll(List.of(type.getNestHost().getNestMembers()));
-                for (Field field : type.getDeclaredFields()) {
-                    ClassFields.declaredTypesOf(field).forEach(declared -> addClassesOf(declared, next));
-                    next.add(field.getType());
-                }
-                if (type.isSealed()) {
-                    next.addAll(List.of(type.getPermittedSubclasses()));
-                }
-            }
-        }
-        return found;
+        return ClassModel.reachable(roots, type -> isApplicationClass(type) ? classesNamedBy(type) : Stream.empty())
+                .stream()
+                .filter(this::isApplicationClass)
+                .sorted(Comparator.comparing(Class::getName))
+                .toList();
     }
 
-    private static void addClassesOf(Type type, Deque<Class<?>> classes) {
-        if (type instanceof Class<?> plain) {
-            classes.add(plain);
-        } else if (type instanceof ParameterizedType generic) {
-            addClassesOf(generic.getRawType(), classes);
-            List.of(generic.getActualTypeArguments()).forEach(argument -> addClassesOf(argument, classes));
-        } else if (type instanceof WildcardType wildcard) {
-            addClassesOf(wildcard.getUpperBounds()[0], classes);
-        }
+    /** Static fields count too, because they hold code and constants. */
+    private static Stream<Class<?>> classesNamedBy(Class<?> type) {
+        Stream<Class<?>> ofFields = Stream.of(type.getDeclaredFields())
+                .flatMap(field -> Stream.concat(
+                        Stream.of(field.getType()),
+                        DeclaredType.candidatesOf(field).flatMap(DeclaredType::classes)));
+        return Stream.concat(
+                Stream.concat(ofFields, ClassModel.permittedBy(type)),
+                Stream.of(type.getNestHost().getNestMembers()));
     }
 
     private boolean isApplicationClass(Class<?> type) {

@@ -1,7 +1,6 @@
 package org.uitto.replicated.internal.memory;
 
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -16,8 +15,9 @@ import java.util.Map;
 import java.util.OptionalInt;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.ClassFields;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.CollectionContents;
+import org.uitto.kryo.internal.FieldModel;
 
 /**
  * Compares the approximate heap sizes of two versions of a state. Both are traversed level by level, and an object that
@@ -35,11 +35,11 @@ final class ObjectGraphDiff {
     private static final ClassValue<Boolean> HIDES_CONTENTS = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            Class<?> base = ClassFields.jdkBase(type);
+            Class<?> base = ClassModel.jdkBase(type);
             return type.isArray()
                     || (base != Object.class && !Modifier.isAbstract(base.getModifiers()))
-                    || ClassFields.of(type).stream()
-                            .anyMatch(field -> !field.getType().isPrimitive() && !ClassFields.isSerialized(field));
+                    || ClassModel.of(type).fields().stream()
+                            .anyMatch(field -> !field.type().isPrimitive() && !field.isSerialized());
         }
     };
 
@@ -110,12 +110,8 @@ final class ObjectGraphDiff {
 
     private long addFields(Node node, Version version) {
         long bytes = 0;
-        for (Field field : ClassFields.of(node.value.getClass())) {
-            if (ClassFields.isSerialized(field)) {
-                bytes += field.getType().isPrimitive()
-                        ? SLOT_BYTES
-                        : add(ClassFields.read(field, node.value), node, version);
-            }
+        for (FieldModel field : ClassModel.of(node.value.getClass()).serializedFields()) {
+            bytes += field.type().isPrimitive() ? SLOT_BYTES : add(field.read(node.value), node, version);
         }
         return bytes;
     }
@@ -174,7 +170,7 @@ final class ObjectGraphDiff {
             return 0;
         } else if (value instanceof ActorRef || value instanceof org.apache.pekko.actor.ActorRef) {
             return HEADER_BYTES;
-        } else if (value instanceof Object[] || !ClassFields.isJdk(value.getClass())) {
+        } else if (value instanceof Object[] || !ClassModel.isJdk(value.getClass())) {
             return -1;
         } else if (value.getClass().isArray()) {
             return HEADER_BYTES + (long) Array.getLength(value) * (value instanceof byte[] ? 1 : SLOT_BYTES);

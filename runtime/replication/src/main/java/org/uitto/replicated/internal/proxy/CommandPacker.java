@@ -11,12 +11,12 @@ import java.util.function.BiConsumer;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.SizeLimit;
+import org.uitto.kryo.internal.ValueBuilder;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.LocalCopies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.copy.TypeLayout;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
@@ -93,7 +93,7 @@ public final class CommandPacker {
             return command;
         } else if (command instanceof Envelope envelope
                 && envelope.message() instanceof KeyedCommand.Described described) {
-            return TypeLayout.replacePart(envelope, described, described.plain());
+            return ValueBuilder.replacePart(envelope, described, described.plain());
         }
         return command instanceof KeyedCommand.Described described ? described.plain() : command;
     }

@@ -1,22 +1,17 @@
 package org.uitto.replicated.internal.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import java.math.BigDecimal;
@@ -28,12 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -43,7 +36,6 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
-import org.apache.pekko.serialization.jackson.JacksonJsonSerializer;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.apache.pekko.serialization.jackson.JacksonSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -52,9 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.internal.jackson.JacksonMapper;
-import org.uitto.kryo.internal.jackson.LosslessRecords;
 
-/** The round trips and look-ups that are skipped for Jackson give the results of Pekko's serializers. */
+/** Round trips with Jackson give the results of Pekko's serializers. */
 @SuppressWarnings("NullAway") // Every component is also tried with null.
 class JacksonRoundTripTest {
     private static final int JSON = 31;
@@ -121,26 +112,6 @@ class JacksonRoundTripTest {
         }
     }
 
-    record Defaulted(String text) implements Json {
-        @Override
-        public String text() {
-            return text == null ? "" : text;
-        }
-    }
-
-    record Negated(boolean on) implements Json {
-        Negated {
-            on = !on;
-        }
-    }
-
-    record Swapped(int first, int second) implements Json {
-        Swapped(int first, int second) {
-            this.first = second;
-            this.second = first;
-        }
-    }
-
     record Validated(long count, String text) implements Json {
         Validated {
             if (count < 0 || text.isEmpty()) {
@@ -168,8 +139,6 @@ class JacksonRoundTripTest {
         }
     }
 
-    record Dollar$() implements Json {}
-
     record Wrapper(Text value) implements Json {}
 
     enum Merged {
@@ -181,12 +150,6 @@ class JacksonRoundTripTest {
     record Holder<T>(T value) implements Json {}
 
     record OfMerged(Merged value) implements Json {}
-
-    record Zoned(ZonedDateTime time) implements Json {}
-
-    record Texts(List<String> texts) implements Json {}
-
-    record Chain(Chain next) implements Json {}
 
     record Migrated(String text) implements Json {}
 
@@ -205,7 +168,7 @@ class JacksonRoundTripTest {
     private static ActorSystem<Void> start(String settings) {
         String config = """
                 pekko.actor.serialization-bindings."%s" = jackson-json
-                pekko.actor.serialization-identifiers { a = 901, b = 902, c = 903, d = 904, e = 905, f = 906 }
+                pekko.actor.serialization-identifiers { e = 905 }
                 pekko.serialization.jackson.migrations."%s" = "%s"
                 """.formatted(Json.class.getName(), Migrated.class.getName(), Migration.class.getName());
         return ActorSystem.create(
@@ -222,7 +185,7 @@ class JacksonRoundTripTest {
     }
 
     @Test
-    void aValueThatSkipsItsRoundTripWouldBeReadBackEqual() {
+    void cachedManifestsAndReadersGiveTheResultsOfPekko() {
         Random random = new Random(1);
         List<Object> values = new ArrayList<>(List.of(
                 new Empty(),
@@ -269,7 +232,6 @@ class JacksonRoundTripTest {
                 byte[] bytes = serializer.toBinary(value);
                 String manifest = Serializers.manifestFor(serializer, value);
 
-                assertTrue(BINDINGS.isLossless(serializer, value, false), value::toString);
                 assertEquals(value, PEKKO.deserialize(bytes, id, manifest).get());
                 assertEquals(manifest, BINDINGS.manifestOf(serializer, value));
                 assertEquals(value, BINDINGS.fromBinary(id, manifest, bytes));
@@ -278,63 +240,30 @@ class JacksonRoundTripTest {
     }
 
     @Test
-    void aValueThatJacksonMayChangeOrRefuseIsReadBack() {
+    void eventsAndLocalCommandsAndRepliesAreWhatJacksonReads() {
+        RoundTripCheck events = new RoundTripCheck("event", SYSTEM, true, () -> 0);
+        LocalCopies copies = new LocalCopies(new ValueCodec(SYSTEM));
+        Serializer json = serializer(JSON);
         for (Object value : List.of(
+                new Text("a"),
                 new Ignored("a"),
                 new Inherits("a"),
                 new Getter("a"),
                 new Doubled(1),
                 new Masked("a"),
-                new Defaulted(null),
-                new Negated(true),
-                new Dollar$(),
-                new Swapped(1, 2),
-                new All(false, 0, null, Double.NaN, null, null, null, null, null, null, null),
                 new Holder<>(1L),
-                new OfMerged(Merged.B),
-                new Zoned(null),
-                new Texts(List.of()),
-                new Chain(null),
-                new Ask("a", SYSTEM.deadLetters()),
-                new Text("\ud800"),
-                new Text("x".repeat(100_001)),
-                new All(false, 0, null, 0, null, null, BigDecimal.TEN.pow(1_000), null, null, null, null),
-                new All(false, 0, null, 0, null, null, null, Instant.MAX, null, null, null),
-                new All(false, 0, null, 0, null, null, null, null, LocalDate.MIN, null, null),
-                new All(false, 0, null, 0, null, null, null, null, null, new Text("\udc00"), null))) {
-            assertFalse(BINDINGS.isLossless(serializer(JSON), value, false), value.getClass()::getName);
+                new OfMerged(Merged.B))) {
+            Object read = PEKKO.deserialize(json.toBinary(value), JSON, Serializers.manifestFor(json, value))
+                    .get();
+
+            assertNotSame(value, events.asStored(value));
+            assertEquals(read, copies.ofCommand(value, value));
+            assertEquals(StatusReply.success(read), copies.ofReply(StatusReply.success(value)));
         }
     }
 
     @Test
-    void plainEventsAndLocalCommandsAndRepliesAreNotCopied() {
-        RoundTripCheck events = new RoundTripCheck("event", SYSTEM, true, () -> 0);
-        LocalCopies copies = new LocalCopies(new ValueCodec(SYSTEM));
-        Object text = new Text("a");
-        Object ask = new Ask("a", SYSTEM.deadLetters());
-        Object reply = StatusReply.success(text);
-
-        assertSame(text, events.asStored(text));
-        assertSame(ask, copies.ofCommand(ask, ask));
-        assertSame(reply, copies.ofReply(reply));
-        assertNotSame(ask, events.asStored(ask));
-        assertEquals(new Ignored(null), copies.ofReply(new Ignored("a")));
-    }
-
-    @Test
-    void aChangedSettingKeepsTheRoundTrip() {
-        ActorSystem<Void> system = start("pekko.serialization.jackson.jackson-json.read.max-string-length = 3");
-        try {
-            Object text = new Text("a");
-
-            assertNotSame(text, new RoundTripCheck("event", system, true, () -> 0).asStored(text));
-        } finally {
-            system.terminate();
-        }
-    }
-
-    @Test
-    void aSettingInTheReferenceConfOfAnApplicationKeepsTheRoundTrip(@TempDir Path folder) throws Exception {
+    void anEventThatJacksonCannotReadIsRefused(@TempDir Path folder) throws Exception {
         Files.writeString(folder.resolve("reference.conf"), "pekko.serialization.jackson.read.max-string-length = 3");
         try (URLClassLoader jar = new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
             ActorSystem<Void> system = ActorSystem.create(
@@ -369,18 +298,6 @@ class JacksonRoundTripTest {
     }
 
     @Test
-    void aChangedMapperKeepsTheRoundTrip() {
-        assertTrue(isLosslessAfter("a", mapper -> {}));
-        assertFalse(isLosslessAfter("b", mapper -> mapper.setDefaultPropertyInclusion(JsonInclude.Include.NON_EMPTY)));
-        assertFalse(isLosslessAfter("c", mapper -> mapper.registerModule(new SimpleModule("own"))));
-        assertFalse(isLosslessAfter("d", mapper -> mapper.addMixIn(Text.class, Hiding.class)));
-        assertFalse(isLosslessAfter(
-                "f",
-                mapper -> mapper.enable(SerializationFeature.WRITE_ENUMS_USING_TO_STRING)
-                        .enable(DeserializationFeature.READ_ENUMS_USING_TO_STRING)));
-    }
-
-    @Test
     void aSubclassOfPekkosSerializerIsAlwaysCalled() {
         ExtendedActorSystem classic = (ExtendedActorSystem) SYSTEM.classicSystem();
         Serializer own =
@@ -393,15 +310,7 @@ class JacksonRoundTripTest {
                 };
         for (Text text : List.of(new Text("a"), new Text("b"))) {
             assertEquals(text.toString(), BINDINGS.manifestOf(own, text));
-            assertFalse(BINDINGS.isLossless(own, text, false));
         }
-    }
-
-    private static boolean isLosslessAfter(String binding, Consumer<ObjectMapper> change) {
-        ExtendedActorSystem classic = (ExtendedActorSystem) SYSTEM.classicSystem();
-        Serializer own = new JacksonJsonSerializer(classic, binding);
-        change.accept((ObjectMapper) JacksonMapper.of(own).orElseThrow().mapper());
-        return new LosslessRecords(classic).includes(own, new Text(""), false);
     }
 
     @Test

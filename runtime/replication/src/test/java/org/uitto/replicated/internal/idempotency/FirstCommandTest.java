@@ -24,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -304,6 +305,18 @@ class FirstCommandTest {
                 KEPT,
                 described(order(Old.Speed.SLOW, "a")),
                 described(purchase(New.Pace.FAST, "a")));
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // Null leaves a value as it is, and an empty Optional clears it.
+    void nullDiffersFromAnEmptyOptional() throws Exception {
+        Function<Object, KeyedCommand> plan = any -> described(new Old.Plan(List.of(), Set.of(), linked(), any));
+        for (Object empty : List.of(Optional.empty(), OptionalInt.empty(), scala.Option.empty())) {
+            check(DIFFERENT, List.of(OLD), KEPT, plan.apply(null), plan.apply(empty));
+            check(UNKNOWN, List.of(OLD), 0, plan.apply(null), plan.apply(empty));
+            check(SAME, BOTH, 0, plan.apply(empty), plan.apply(empty));
+        }
+        check(SAME, BOTH, 0, plan.apply(null), plan.apply(null));
     }
 
     @Test

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.copy;
+package org.uitto.kryo.internal;
 
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -35,9 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.ClassFields;
 
 /** Classifies types of the JDK and of common libraries. Libraries are recognized by name, because none is a dependency. */
 final class LibraryTypeClassifier {
@@ -55,7 +53,6 @@ final class LibraryTypeClassifier {
             "java.lang.Long",
             "java.lang.Short",
             "java.lang.String",
-            "java.lang.Throwable",
             "java.math.BigDecimal",
             "java.math.BigInteger",
             "java.math.MathContext",
@@ -152,16 +149,27 @@ final class LibraryTypeClassifier {
         return type.isPrimitive()
                 || type.isHidden() // A lambda.
                 || (type.getPackageName().equals("java.time") && Modifier.isFinal(type.getModifiers()))
-                || (ClassFields.isJdk(type) && Comparator.class.isAssignableFrom(type))
+                || (ClassModel.isJdk(type) && Comparator.class.isAssignableFrom(type))
                 || hasSupertypeIn(VALUES, type);
     }
 
     /** Returns whether the class is annotated as immutable and has no field that contradicts it. */
-    static boolean isDeclaredImmutable(Class<?> type) {
+    static boolean isDeclaredImmutable(Class<?> type, List<FieldModel> fields) {
+        return isAnnotatedImmutable(type)
+                && fields.stream()
+                        .allMatch(field -> Modifier.isFinal(field.field().getModifiers()) || !field.isSerialized());
+    }
+
+    static boolean isAnnotatedImmutable(Class<?> type) {
         return Arrays.stream(type.getAnnotations())
-                        .anyMatch(each -> each.annotationType().getSimpleName().equals("Immutable"))
-                && ClassFields.of(type).stream()
-                        .allMatch(field -> Modifier.isFinal(field.getModifiers()) || !ClassFields.isSerialized(field));
+                .anyMatch(each -> each.annotationType().getSimpleName().equals("Immutable"));
+    }
+
+    /** Returns whether the values of a generic type are immutable if those of its arguments are. */
+    static boolean isImmutableContainer(Class<?> type) {
+        return isPersistentCollection(type)
+                || isUnmodifiable(type)
+                || type.getName().matches("scala\\.(Option|util\\.Either|Tuple\\d+)");
     }
 
     /** Returns whether the type is an immutable collection of a library. Its elements may still be mutable. */
@@ -182,25 +190,24 @@ final class LibraryTypeClassifier {
     /** Returns the function that copies a mutable JDK value of this class, such as a {@code Date}, or null. */
     @SuppressWarnings("JavaUtilDate")
     static @Nullable UnaryOperator<Object> flatCopyOf(Class<?> type) {
-        boolean isDate = Date.class.isAssignableFrom(type) && ClassFields.isJdk(type);
+        boolean isDate = Date.class.isAssignableFrom(type) && ClassModel.isJdk(type);
         return isDate ? date -> ((Date) date).clone() : FLAT_COPIES.get(type);
     }
 
     /** Returns whether the class is a collection whose fields are internal. They may be transient, or cache views of the original. */
-    static boolean hasInternalFields(Class<?> type) {
+    static boolean hasInternalFields(Class<?> type, List<FieldModel> fields) {
         boolean isCollection = Collection.class.isAssignableFrom(type)
                 || Map.class.isAssignableFrom(type)
                 || type.getPackageName().equals("com.google.common.collect");
         return type.getName().startsWith("scala.collection.")
                 || (isCollection
-                        && ClassFields.of(type).stream()
-                                .anyMatch(field -> !Modifier.isFinal(field.getModifiers())
-                                        || Modifier.isTransient(field.getModifiers())));
+                        && fields.stream()
+                                .anyMatch(field ->
+                                        !Modifier.isFinal(field.field().getModifiers()) || field.isTransient()));
     }
 
     private static boolean hasSupertypeIn(Set<String> names, Class<?> type) {
         return names.contains(type.getName())
-                || Stream.concat(Stream.ofNullable(type.getSuperclass()), Arrays.stream(type.getInterfaces()))
-                        .anyMatch(supertype -> hasSupertypeIn(names, supertype));
+                || ClassModel.supertypesOf(type).anyMatch(supertype -> hasSupertypeIn(names, supertype));
     }
 }

@@ -1,0 +1,257 @@
+package org.uitto.values;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.ImmutableList;
+import com.typesafe.config.ConfigFactory;
+import java.sql.SQLException;
+import java.time.Month;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.behavior.Life;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.values.AwkwardValues.Cached;
+import org.uitto.values.AwkwardValues.Full;
+
+/** Handlers whose states, commands and replies have awkward classes. */
+@SuppressWarnings({"ArrayRecordComponent", "unchecked", "rawtypes"})
+class HandlerIsolationTest {
+    private static final ActorSystem<Void> SYSTEM =
+            ActorSystem.create(Behaviors.empty(), "isolation", ConfigFactory.defaultReference());
+
+    @AfterAll
+    static void stop() {
+        SYSTEM.terminate();
+    }
+
+    /** Calls {@code onCommand}, and persists one event, for which it calls {@code onEvent}. */
+    private static <S, C> HandlerRunner<C, String, S> runner(
+            Supplier<S> empty, BiConsumer<S, C> onCommand, Consumer<S> onEvent) {
+        return HandlerRunner.ofEntity(new ReplicatedBehavior<C, String, S>() {
+            @Override
+            protected S emptyState() {
+                return empty.get();
+            }
+
+            @Override
+            protected CommandHandler<C, String, S> commandHandler() {
+                return (state, command) -> {
+                    onCommand.accept(state, command);
+                    return Effect().persist("event");
+                };
+            }
+
+            @Override
+            protected EventHandler<S, String> eventHandler() {
+                return (state, event) -> {
+                    onEvent.accept(state);
+                    return state;
+                };
+            }
+        });
+    }
+
+    private static <S, C> Decision<?, S> handle(HandlerRunner<C, String, S> runner, S state, C command) {
+        return runner.handle(new Life<>(state, 0), command, "id", event -> event);
+    }
+
+    private static <S> S afterThreeEvents(Supplier<S> empty, Consumer<S> onEvent) {
+        HandlerRunner<String, String, S> runner = runner(empty, (state, command) -> {}, onEvent);
+        S state = runner.emptyState();
+        for (int i = 0; i < 3; i++) {
+            state = handle(runner, state, "command").state();
+        }
+        return state;
+    }
+
+    private static final class Party<T> {
+        final T guests;
+        Object view;
+        transient @Nullable Object cachedView;
+
+        Party(T guests, Function<T, Object> viewOf) {
+            this.guests = guests;
+            this.view = viewOf.apply(guests);
+        }
+    }
+
+    private static <T> void assertRejected(Supplier<T> guests, Function<T, Object> viewOf, Consumer<T> change) {
+        Supplier<Party<T>> fresh = () -> new Party<>(guests.get(), viewOf);
+        Party<T> constant = fresh.get();
+        Party<T> deserialized = new Party<>(guests.get(), unused -> viewOf.apply(guests.get()));
+        for (Party<T> state : List.of(fresh.get(), constant, deserialized)) {
+            HandlerRunner<String, String, Party<T>> runner = runner(
+                    state.equals(constant) ? () -> constant : fresh,
+                    (party, command) -> {},
+                    party -> change.accept(party.guests));
+
+            String message =
+                    String.valueOf(assertThrows(IllegalStateException.class, () -> handle(runner, state, "join"))
+                            .getMessage());
+
+            assertTrue(message.contains("Party.guests") && message.contains("Party.view holds a view"), message);
+            assertEquals(guests.get(), state.guests);
+        }
+    }
+
+    @Test
+    void aChangeThatAStoredViewWouldMissIsRejected() {
+        assertRejected(HashSet<String>::new, Collections::unmodifiableSet, set -> set.add("anna"));
+        assertRejected(ArrayList<String>::new, Collections::unmodifiableList, list -> list.add("anna"));
+        assertRejected(ArrayList<String>::new, Collections::synchronizedList, list -> list.add("anna"));
+        assertRejected(TreeMap<String, Integer>::new, Collections::unmodifiableNavigableMap, map -> map.put("anna", 1));
+        assertRejected(() -> EnumSet.of(Month.MAY), Collections::unmodifiableSet, set -> set.add(Month.JUNE));
+        assertRejected(
+                HashMap<String, Integer>::new,
+                map -> Collections.unmodifiableSet(map.keySet()),
+                map -> map.put("anna", 1));
+        assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna", 1));
+    }
+
+    @Test
+    void aWrapperOfACopyIsIndependent() {
+        Party<List<Integer>> party = afterThreeEvents(
+                () -> new Party<List<Integer>>(
+                        new ArrayList<>(), list -> Collections.unmodifiableList(new ArrayList<>(list))),
+                state -> state.guests.add(1));
+
+        assertEquals("[1, 1, 1] []", party.guests + " " + party.view);
+    }
+
+    @Test
+    void aWrapperThatIsReplacedOrTransientShowsEveryChange() {
+        Party<List<Integer>> party = afterThreeEvents(
+                () -> new Party<List<Integer>>(new ArrayList<>(), Collections::unmodifiableList), state -> {
+                    state.guests.add(1);
+                    state.view = Collections.unmodifiableList(state.guests);
+                    state.cachedView =
+                            state.cachedView == null ? Collections.unmodifiableList(state.guests) : state.cachedView;
+                });
+
+        assertEquals("[1, 1, 1] [1, 1, 1]", party.view + " " + party.cachedView);
+    }
+
+    @Test
+    void aCommandHandlerMayChangeOnlyWhatIsNotStored() {
+        HandlerRunner<Consumer<Cached>, String, Cached> runner =
+                runner(() -> new Cached(1), (state, change) -> change.accept(state), state -> {});
+        List<Consumer<Cached>> allowed = List.of(
+                state -> state.byField++,
+                state -> state.byGetter++,
+                state -> state.byIsGetter = false,
+                state -> state.byClass++,
+                state -> state.byModifier++);
+
+        allowed.forEach(change ->
+                assertEquals(1, handle(runner, new Cached(1), change).events().size()));
+        assertThrows(IllegalStateException.class, () -> handle(runner, new Cached(1), state -> state.count++));
+    }
+
+    private record Ask(ActorRef<Object> replyTo) {}
+
+    private record InArray(ActorRef<Object>[] all) {}
+
+    private record InRawArray(ActorRef[][] all) {}
+
+    private record InList(List<? extends Ask> all) {}
+
+    private record InAny(List<Object> all) {}
+
+    private record Chain(@Nullable Chain next, Optional<Ask> ask) {
+        Ask last() {
+            return next == null ? ask.orElseThrow() : next.last();
+        }
+    }
+
+    private static <C> void assertHeld(C command, Function<C, ActorRef<Object>> target) {
+        HandlerRunner<C, String, String> runner =
+                runner(() -> "", (state, given) -> target.apply(given).tell("done"), state -> {});
+
+        assertEquals(
+                List.of("done"),
+                handle(runner, "", command).steps().stream()
+                        .map(step -> ((Step.Reply) step).message())
+                        .toList(),
+                command::toString);
+    }
+
+    @Test
+    void aMessageToAnyReferenceOfTheCommandWaitsForTheCommit() {
+        ActorRef<Object> ref = SYSTEM.ignoreRef();
+        Ask ask = new Ask(ref);
+        Chain chain = new Chain(null, Optional.of(ask));
+        for (int i = 0; i < 10; i++) {
+            chain = new Chain(chain, Optional.empty());
+        }
+
+        assertHeld(new InArray(new ActorRef[] {ref}), command -> command.all[0]);
+        assertHeld(new InRawArray(new ActorRef[][] {{ref}}), command -> command.all[0][0]);
+        assertHeld(new InList(List.of(ask)), command -> command.all.get(0).replyTo());
+        assertHeld(
+                new InList(ImmutableList.of(ask)), command -> command.all.get(0).replyTo());
+        assertHeld(new InAny(List.of(ask)), command -> ((Ask) command.all.get(0)).replyTo);
+        assertHeld(scala.Option.apply(ask), command -> command.get().replyTo);
+        assertHeld(chain, command -> command.last().replyTo);
+    }
+
+    private static final class Conflict extends SQLException {
+        private static final long serialVersionUID = 1;
+        final List<Integer> guests;
+
+        Conflict(List<Integer> guests) {
+            super("conflict", "23505");
+            this.guests = guests;
+        }
+    }
+
+    /** Returns an error reply with a list of the state, which the event handler has then changed in place. */
+    private static <E extends Throwable> E errorWithGuests(Function<List<Integer>, E> error) {
+        HandlerRunner<Ask, String, List<Integer>> runner = runner(
+                ArrayList::new,
+                (state, ask) -> ask.replyTo.tell(StatusReply.error(error.apply(state))),
+                state -> state.add(2));
+        List<Integer> owned = runner.own(new Life<>(new ArrayList<>(List.of(1)), 0));
+        Step.Reply reply = (Step.Reply)
+                handle(runner, owned, new Ask(SYSTEM.ignoreRef())).steps().get(0);
+        assertEquals(List.of(1, 2), owned);
+        return (E) ((StatusReply<?>) reply.message()).getError();
+    }
+
+    @Test
+    void anErrorReplyKeepsTheStateThatItWasGiven() {
+        Full full = errorWithGuests(guests -> new Full(Collections.unmodifiableList(guests)));
+        Throwable wrapped = errorWithGuests(guests -> new IllegalStateException("outer", new Full(guests)));
+        Conflict conflict = errorWithGuests(Conflict::new);
+
+        assertEquals("The party is full [1]", full.getMessage() + " " + full.guests);
+        assertEquals(getClass().getName(), full.getStackTrace()[0].getClassName());
+        assertEquals(List.of(1), ((Full) Objects.requireNonNull(wrapped.getCause())).guests);
+        assertEquals("23505 [1]", conflict.getSQLState() + " " + conflict.guests);
+    }
+}

@@ -1,0 +1,133 @@
+package org.uitto.replicated.internal.copy;
+
+import java.lang.reflect.Modifier;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ClassPathIndex;
+import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
+
+/** Copies a message with other typed actor references in its fields, arrays and collections. Parts without one are shared. */
+@SuppressWarnings("ReferenceEquality") // A part without references is the identical object.
+public final class ActorRefReplacer {
+    /** The nesting up to which fields of open types, such as {@code Object}, are searched. In a local message they may lead to a service. */
+    private static final int MAX_OPEN_DEPTH = 4;
+
+    /** Protects the stack. */
+    private static final int MAX_DEPTH = 500;
+
+    /** What the declaration of a field shows. */
+    private enum Content {
+        NO_REFS,
+        OPEN_TYPE,
+        REFS
+    }
+
+    private record Fields(List<Content> contents, Content highest) {}
+
+    private static final ClassValue<Fields> FIELDS = new ClassValue<>() {
+        @Override
+        protected Fields computeValue(Class<?> type) {
+            List<Content> contents = ClassModel.of(type).fields().stream()
+                    .map(ActorRefReplacer::contentOf)
+                    .toList();
+            return new Fields(contents, contents.isEmpty() ? Content.NO_REFS : Collections.max(contents));
+        }
+    };
+
+    private final UnaryOperator<ActorRef<?>> replacement;
+
+    /** The results for deeply nested objects, which ends a cycle and costs ordinary messages nothing. */
+    private @Nullable IdentityHashMap<Object, Object> results;
+
+    private ActorRefReplacer(UnaryOperator<ActorRef<?>> replacement) {
+        this.replacement = replacement;
+    }
+
+    /** Returns a copy of {@code message} with replaced references; the message itself if it has none. */
+    public static Object replaceIn(Object message, UnaryOperator<ActorRef<?>> replacement) {
+        return new ActorRefReplacer(replacement).replace(message, 0);
+    }
+
+    /** Returns whether a class declares a typed or classic reference, at any depth. */
+    public static boolean declaresRef(Class<?> type) {
+        return FIELDS.get(type).highest == Content.REFS;
+    }
+
+    private Object replace(Object value, int depth) {
+        if (value instanceof ActorRef<?> ref) {
+            return replacement.apply(ref);
+        } else if (depth <= MAX_OPEN_DEPTH) {
+            return replaceParts(value, Content.OPEN_TYPE, depth);
+        }
+        results = results == null ? new IdentityHashMap<>() : results;
+        Object result = depth > MAX_DEPTH ? value : results.putIfAbsent(value, value);
+        if (result == null) {
+            // The field of a wrapper, such as Scala's Option, has an open type.
+            result = replaceParts(
+                    value, value.getClass().getTypeParameters().length > 0 ? Content.OPEN_TYPE : Content.REFS, depth);
+            results.put(value, result);
+        }
+        return result;
+    }
+
+    /** @param least what a field must declare to be searched */
+    private Object replaceParts(Object value, Content least, int depth) {
+        ClassModel model = ClassModel.of(value.getClass());
+        Fields fields = model.isObject() ? FIELDS.get(value.getClass()) : null;
+        if ((fields != null && fields.highest.compareTo(least) < 0)
+                || !model.builder().canBuild()) {
+            return value;
+        }
+        @Nullable Object[] parts = model.partsOf(value);
+        boolean isChanged = false;
+        for (int i = 0; i < (fields == null ? parts.length : fields.contents.size()); i++) {
+            Object part = parts[i];
+            if (part != null && (fields == null || fields.contents.get(i).compareTo(least) >= 0)) {
+                parts[i] = replace(part, depth + 1);
+                isChanged |= parts[i] != part;
+            }
+        }
+        return isChanged ? model.builder().withParts(value, parts) : value;
+    }
+
+    private static Content contentOf(FieldModel field) {
+        if (!field.isSerialized()) {
+            return Content.NO_REFS;
+        }
+        List<Class<?>> own = DeclaredType.candidatesOf(field.field())
+                .flatMap(DeclaredType::classesWithBounds)
+                .toList();
+        Set<Class<?>> declared = new HashSet<>(own);
+        ClassModel.reachable(own, ActorRefReplacer::partsOf)
+                .forEach(type -> partsOf(type).forEach(declared::add));
+        if (declared.stream().anyMatch(ActorRefReplacer::isRef)) {
+            return Content.REFS;
+        }
+        return declared.stream().anyMatch(ActorRefReplacer::isOpen) ? Content.OPEN_TYPE : Content.NO_REFS;
+    }
+
+    private static Stream<Class<?>> partsOf(Class<?> type) {
+        ClassModel model = ClassModel.of(type);
+        return model.isObject() ? model.declaredClasses() : Stream.empty();
+    }
+
+    private static boolean isRef(Class<?> type) {
+        return type == org.apache.pekko.actor.ActorRef.class
+                || (type.isAssignableFrom(ActorRef.class) && !ClassModel.isJdk(type));
+    }
+
+    /** A value of an open type, such as the payload of an envelope, may be a command with a reference. */
+    private static boolean isOpen(Class<?> type) {
+        return type == Object.class
+                || (!Modifier.isFinal(type.getModifiers()) && !type.isSealed() && !ClassPathIndex.isLibraryClass(type));
+    }
+}

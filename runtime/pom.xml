@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- This jar holds only the module descriptor. -->
+    <!-- This jar holds the module descriptor, and no class. -->
     <dependency>
       <groupId>org.uitto</groupId>
       <artifactId>uitto-core</artifactId>
@@ -221,13 +221,6 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-source-plugin</artifactId>
-        <configuration>
-          <includePom>true</includePom> <!-- An empty source jar would not be built. -->
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <sourcepath>core/src/main/java;raft/src/main/java;replication/src/main/java;node/src/main/java;entities/src/main/java;testkit/src/main/java</sourcepath>
@@ -295,6 +288,7 @@
             <exclude>org/uitto/entity/GroupLayout.java</exclude>
             <exclude>org/uitto/entity/ImportedState.java</exclude>
             <exclude>org/uitto/entity/SimulatedEntityType.java</exclude>
+            <exclude>org/uitto/entity/Split.java</exclude>
             <exclude>org/uitto/events/CompactOffsets.java</exclude>
             <exclude>org/uitto/events/OffsetLengthCheck.java</exclude>
             <exclude>org/uitto/replicated/ImplementationLoader.java</exclude>

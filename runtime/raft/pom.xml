@@ -19,6 +19,8 @@
     <module.name>org.uitto.raft</module.name>
     <tests.at-once>2</tests.at-once>
     <tests.jar.phase>package</tests.jar.phase>
+    <!-- The architecture rules are in the parent. Their engine would log to Maven's console here. -->
+    <surefire.excludeJUnit5Engines>archunit</surefire.excludeJUnit5Engines>
     <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
     <!-- The Javadoc of uitto-runtime covers this module. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>

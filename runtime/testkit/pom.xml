@@ -18,6 +18,8 @@
   <properties>
     <module.name>org.uitto.testkit</module.name>
     <tests.at-once>2</tests.at-once>
+    <!-- The architecture rules are in the parent. Their engine would log to Maven's console here. -->
+    <surefire.excludeJUnit5Engines>archunit</surefire.excludeJUnit5Engines>
     <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
     <!-- The Javadoc of uitto-runtime covers this module. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>

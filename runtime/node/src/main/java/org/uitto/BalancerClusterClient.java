@@ -26,7 +26,7 @@ record BalancerClusterClient(Operations operations) implements Balancing.Access 
         return operations
                 .statuses(contact, timeout)
                 .thenApply(node -> new NodeAnswer(
-                        node.groups().stream().map(ReplicaStatus::group).toList(), node.silent()));
+                        node.groups().stream().map(ReplicaStatus::group).toList(), node.unresponsive()));
     }
 
     @Override

@@ -16,8 +16,19 @@ public record NodeStatus(List<ReplicaStatus> groups, List<GroupId> silent) {
         silent = List.copyOf(silent);
     }
 
-    /** Returns the groups whose replicas did not respond in time; the same as {@link #silent}. */
+    /** Returns the groups whose replicas did not respond in time. */
     public List<GroupId> unresponsive() {
+        return silent;
+    }
+
+    /**
+     * Returns the groups whose replicas did not respond in time.
+     *
+     * @deprecated use {@link #unresponsive}
+     */
+    @Deprecated(since = "0.6.0")
+    @Override
+    public List<GroupId> silent() {
         return silent;
     }
 }

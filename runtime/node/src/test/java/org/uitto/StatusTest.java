@@ -89,7 +89,7 @@ class StatusTest {
 
         assertEquals(List.of("one", "two"), names(remote));
         assertEquals(List.of("one", "two"), names(local));
-        assertEquals(List.of(), remote.silent());
+        assertEquals(List.of(), remote.unresponsive());
         assertTrue(remote.groups().stream()
                 .allMatch(status -> status.group().node().equals(B)));
         assertTrue(

@@ -130,7 +130,12 @@ public sealed interface EntityEvent extends KryoSerializable {
     /** Sets whether a new leader starts an entity without waiting for a command. Streams do not deliver this event. */
     record Remembered(String entityId, boolean isRemembered) implements EntityEvent {}
 
-    /** Records a new split, or its next phase, in the type's first group. It belongs to no entity. */
+    /**
+     * Records a new split, or its next phase, in the type's first group. It belongs to no entity.
+     *
+     * @hidden
+     */
+    @InternalApi
     record SplitUpdated(Split split) implements EntityEvent {
         @Override
         public String entityId() {

@@ -256,7 +256,7 @@ final class NodeMeters {
         }
         if (!isReady || now - lastCheckNanos >= READINESS_CHECK_INTERVAL.toNanos()) {
             lastCheckNanos = now;
-            operations.statuses(REPLY_TIMEOUT).thenAccept(found -> onUnresponsive.accept(found.silent()));
+            operations.statuses(REPLY_TIMEOUT).thenAccept(found -> onUnresponsive.accept(found.unresponsive()));
             if (isSettled) {
                 operations
                         .readiness(REPLY_TIMEOUT)

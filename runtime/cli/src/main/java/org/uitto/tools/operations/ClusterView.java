@@ -133,7 +133,7 @@ record ClusterView(
                         status.groups().stream()
                                 .filter(replica -> replica.group().group().equals(group))
                                 .toList(),
-                        status.silent().stream().filter(group::equals).toList())));
+                        status.unresponsive().stream().filter(group::equals).toList())));
         return new ClusterView(narrowed, unresponsive, staleContacts);
     }
 
@@ -158,7 +158,7 @@ record ClusterView(
     SortedSet<GroupId> groups() {
         SortedSet<GroupId> groups = new TreeSet<>(byGroup.keySet());
         groups.removeIf(group -> !awaitedBy(group).isEmpty());
-        replies.values().forEach(status -> groups.addAll(status.silent()));
+        replies.values().forEach(status -> groups.addAll(status.unresponsive()));
         return groups;
     }
 
@@ -289,7 +289,7 @@ record ClusterView(
     List<String> problems() {
         List<String> problems = new ArrayList<>(new GroupHealthChecks(this).duplicates());
         unresponsive.forEach(contact -> problems.add("The node at " + contact + " does not respond."));
-        replies.forEach((contact, status) -> status.silent()
+        replies.forEach((contact, status) -> status.unresponsive()
                 .forEach(group -> problems.add("The replica of " + group + " at " + contact
                         + " does not respond: is a handler of its actor blocking?")));
         groups().stream()
@@ -345,6 +345,6 @@ record ClusterView(
     /** Returns whether the node at {@code contact} has replied for all of its groups. */
     private boolean hasFullyReplied(String contact) {
         NodeStatus status = replies.get(contact);
-        return status != null && status.silent().isEmpty();
+        return status != null && status.unresponsive().isEmpty();
     }
 }

@@ -35,7 +35,7 @@ record FormerMembers(Set<GroupId> left, ClusterView cluster) {
     /** The other nodes do not know of a group that is on this node alone. */
     private boolean hasReportedItsGroups(NodeId node) {
         return cluster.replies().values().stream()
-                .filter(status -> status.silent().stream()
+                .filter(status -> status.unresponsive().stream()
                         .allMatch(group -> cluster.members(group).isPresent()))
                 .flatMap(status -> status.groups().stream())
                 .anyMatch(replica -> replica.group().node().equals(node));

@@ -136,7 +136,7 @@ final class ScaleOperator implements Balancing.Access {
                     run.groups().stream()
                             .map(group -> running.computeIfAbsent(group, omitted -> statusOfOmitted(node, group)))
                             .toList(),
-                    reply.silent());
+                    reply.unresponsive());
         });
     }
 

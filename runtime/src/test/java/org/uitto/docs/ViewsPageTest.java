@@ -1,7 +1,11 @@
 package org.uitto.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +23,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.Key;
 import org.uitto.entity.ViewPage;
+import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.reach.internal.PortAllocator;
@@ -31,8 +36,8 @@ import org.uitto.testkit.persistence.EventSourcedBehaviorTestKit;
 class ViewsPageTest {
     private final Duration timeout = Duration.ofSeconds(60);
 
-    private static Order.State orderOf(String customer, int second, boolean isOpen) {
-        return new Order.State(customer, Instant.ofEpochSecond(second), 100, isOpen);
+    private static Order.State orderOf(String customer, int day, boolean isOpen) {
+        return new Order.State(customer, Instant.parse("2026-03-0" + day + "T00:00:00Z"), 100L * day, isOpen);
     }
 
     @Test
@@ -41,23 +46,36 @@ class ViewsPageTest {
         try {
             ClusterSharding sharding = ClusterSharding.get(actors.system());
             sharding.init(Entity.of(Order.KEY, context -> new Order()).withViews(OpenOrders.VIEW));
-            for (int i = 0; i < 4; i++) {
-                Order.State order = orderOf(i == 0 ? "bert" : "anna", i, i != 2);
+            for (int i = 1; i <= 5; i++) {
+                Order.State order = orderOf(i == 5 ? "bert" : "anna", i, i != 2);
                 sharding.entityRefFor(Order.KEY, "order-" + i)
                         .<Done>ask(replyTo -> new Order.Save(order, replyTo), timeout)
                         .toCompletableFuture()
                         .get();
             }
+            StringWriter printed = new StringWriter();
+            PrintWriter out = new PrintWriter(printed);
+
+            ViewQuery<Summary> annas =
+                    sharding.query(OpenOrders.VIEW).prefix("anna").descending();
             Optional<String> cursor = Optional.empty();
+            do {
+                ViewPage<Summary> page =
+                        annas.page(2, cursor, timeout).toCompletableFuture().get();
+                for (ViewRow<Summary> row : page.rows()) {
+                    List<?> parts = row.key().parts();
+                    long cents = row.value().cents();
+                    out.println(row.entityId() + " " + parts + " " + cents);
+                }
+                cursor = page.next();
+                out.println(cursor.isPresent() ? "more" : "end");
+            } while (cursor.isPresent());
+            ViewQuery<Summary> tolerant = annas.skipFailed(ids -> out.println("Not listed: " + ids));
 
-            CompletionStage<ViewPage<Summary>> page =
-                    sharding.query(OpenOrders.VIEW).prefix("anna").descending().page(50, cursor, timeout);
-
-            assertEquals(
-                    List.of("order-3", "order-1"),
-                    page.toCompletableFuture().get().rows().stream()
-                            .map(ViewRow::entityId)
-                            .toList());
+            assertEquals(3, tolerant.count(timeout).toCompletableFuture().get());
+            assertTrue(
+                    Files.readString(Path.of("../docs/guide/views.md")).contains("```\n" + printed + "```"),
+                    printed::toString);
         } finally {
             actors.shutdownTestKit();
         }
@@ -69,8 +87,8 @@ class ViewsPageTest {
         try {
             EventSourcedBehaviorTestKit<Order.Save, Order.State, Order.State> kit =
                     EventSourcedBehaviorTestKit.create(actors.system(), new Order());
-            Instant placed = Instant.EPOCH;
-            kit.<Done>runCommand(replyTo -> new Order.Save(orderOf("anna", 0, true), replyTo));
+            Instant placed = Instant.parse("2026-03-01T00:00:00Z");
+            kit.<Done>runCommand(replyTo -> new Order.Save(orderOf("anna", 1, true), replyTo));
 
             assertEquals(
                     List.of(new ViewRow<>("order-1", Key.of("anna", placed), new Summary(placed, 100))),

@@ -193,6 +193,34 @@ class RocksViewsTest {
         }
     }
 
+    @Tag("thorough")
+    @Test
+    void aNodeWithTheHeapStoreIsReadyOnlyWithTheViewsThatItHad() throws IOException {
+        settings = "uitto.entities.store = heap";
+        View<String, Integer> wide = View.of(
+                KEY,
+                "wide",
+                1,
+                (id, name) -> IntStream.range(0, 30)
+                        .mapToObj(i -> View.row(Key.of(i), i))
+                        .toList());
+        start(wide);
+        create(5_000);
+        snapshot();
+        stop();
+
+        start(wide);
+        var operations = Raft.get(node()).operations();
+        waitAtMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> join(operations.readiness(TIMEOUT)).isReady());
+
+        assertTrue(join(operations.status(KEY.group(), "127.0.0.1:" + port, TIMEOUT))
+                .views()
+                .get(0)
+                .isServed());
+    }
+
     private boolean isStored(String text) throws IOException {
         try (Stream<Path> paths = Files.walk(folder)) {
             for (Path path : paths.filter(Files::isRegularFile).toList()) {

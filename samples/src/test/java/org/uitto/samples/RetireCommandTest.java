@@ -64,6 +64,7 @@ class RetireCommandTest {
                     "a would delete its data of [entities-Customer, entities2-Customer]",
                     "retire",
                     "Customer");
+            assertRuns(node, 0, "No responding node runs entities-Customer, but its data is stored", "status");
             assertRuns(node, 2, "only one group", "retire", "--actor", "entities2-Customer", "--yes");
             assertFalse(traces().isEmpty());
 

@@ -139,6 +139,13 @@ groups:
         annotations:
           summary: The newest restore point is {{ $value | humanizeDuration }} old.
 
+      - alert: UittoBackupPartial
+        expr: max by (cluster) (uitto_backup_omitted_groups) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The restore points lack a current copy of {{ $value }} groups.
+
       - alert: UittoRepairStopped
         expr: max by (cluster) (uitto_node_repair_stopped) > 0
         for: 2m

@@ -51,6 +51,7 @@ import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.effect.Timer;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
+import org.uitto.replicated.internal.events.PageOutline;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.messaging.MessageErasure;
 import org.uitto.replicated.internal.messaging.MessageTable;
@@ -282,7 +283,7 @@ class ArchitectureTest {
                 .forEach(rule -> rule.check(all));
     }
 
-    /** The exceptions are the contract of a state machine, what entities implement it with, and tracing. */
+    /** The exceptions are the contract of a state machine, what entities implement it with, the outlines of backups, and tracing. */
     @ArchTest
     static final ArchRule INTERNALS_OF_REPLICATED_ACTORS_ARE_ENCAPSULATED = noClasses()
             .that()
@@ -297,6 +298,7 @@ class ArchitectureTest {
                     .and(not(resideInAPackage("org.uitto.replicated.internal.machine")))
                     .and(not(resideInAPackage("org.uitto.replicated.internal.idempotency")))
                     .and(not(belongToAnyOf(
+                            PageOutline.class,
                             HandlerRunner.class,
                             AppliedEvent.class,
                             Life.class,

@@ -58,9 +58,15 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
      * class schemas, the schemas, the number of commands, then each command's index, time, length and events (all numbers are varints).
      */
     public EventPage upTo(long index) {
-        if (lastIndex <= index) {
-            return this;
-        }
+        return lastIndex <= index ? this : between(firstIndex, index);
+    }
+
+    /** Returns this page without the events before {@code index}, which is not after its last index. */
+    public EventPage withoutBefore(long index) {
+        return firstIndex >= index ? this : between(index, lastIndex).notBefore(timeMillis);
+    }
+
+    private EventPage between(long first, long last) {
         Input input = new Input(events.toArrayUnsafe());
         Output output = new Output(events.length() + 1, -1);
         long lastMillis = 0;
@@ -76,8 +82,10 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
                 long commandIndex = input.readVarLong(true);
                 long commandMillis = input.readVarLong(true);
                 input.skip(input.readVarInt(true));
-                if (commandIndex <= index) {
-                    count = seen;
+                if (commandIndex < first) {
+                    start = input.position();
+                } else if (commandIndex <= last) {
+                    count++;
                     end = input.position();
                     lastMillis = commandMillis;
                 }
@@ -88,7 +96,7 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
                 output.writeBytes(input.getBuffer(), start, end - start);
             }
         }
-        return new EventPage(firstIndex, index, lastMillis, ByteString.fromArrayUnsafe(output.toBytes()));
+        return new EventPage(first, last, lastMillis, ByteString.fromArrayUnsafe(output.toBytes()));
     }
 
     /** Returns a copy whose time is at least {@code millis}. */

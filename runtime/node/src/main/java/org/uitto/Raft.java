@@ -92,15 +92,7 @@ public final class Raft implements Extension {
 
     private void startBackups() {
         if (node().isPresent()) {
-            operations
-                    .backups()
-                    .startContinuous(new NodeBackupHost(
-                            environment,
-                            hosting,
-                            name -> operations
-                                    .retirement(
-                                            name, environment.settings().proxy().giveUpAfter())
-                                    .isDeleted()));
+            operations.backups().startContinuous(new NodeBackupHost(environment, hosting));
         }
     }
 

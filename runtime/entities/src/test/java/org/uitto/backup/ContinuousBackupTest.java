@@ -35,7 +35,6 @@ import org.uitto.InvalidSettings;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.backup.internal.BackupHost;
-import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
 import org.uitto.recovery.RecoveryOutcome;
@@ -415,12 +414,24 @@ class ContinuousBackupTest {
             cluster.awaitPoint("a");
             Raft.get(cluster.nodes.system("a")).start(ReplicatedActor.of("two", Counter::new));
             cluster.add("a", "two", 2);
+            cluster.add("a", "one", 500);
             assertEquals(3, summaryAt(cluster.awaitPoint("a")).groups().size());
 
             cluster.nodes.stop("a");
             cluster.start("a", "two");
             cluster.await("a", found -> !found.omitted().isEmpty());
             assertEquals(List.of("one"), summaryAt(cluster.awaitPoint("a")).missing());
+            String refusal = String.valueOf(assertThrows(InvalidSettings.class, () -> restoredValue("two"))
+                    .getMessage());
+            assertTrue(
+                    refusal.contains("Of [one] it has only an earlier copy")
+                            && refusal.contains("the last complete point, 2"),
+                    refusal);
+            try (BackedUpCluster restored =
+                    cluster(restoringFrom(backups(), "") + "uitto.backup.restore-partial = on", "x")) {
+                restored.start("x", "one");
+                assertEquals(500, restored.add("x", "one", 0));
+            }
 
             join(cluster.operations("a").retire("one", TIMEOUT));
             cluster.await("a", found -> found.omitted().isEmpty());
@@ -444,11 +455,6 @@ class ContinuousBackupTest {
         @Override
         public Optional<Lease> openLease() {
             return Optional.of(this);
-        }
-
-        @Override
-        public CompletionStage<Boolean> isRetired(GroupId group) {
-            return CompletableFuture.completedFuture(false);
         }
 
         @Override

@@ -4,12 +4,18 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -19,10 +25,11 @@ import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.BackupStatusMessage;
 import org.uitto.backup.internal.BackupStatusMessage.GetReport;
 import org.uitto.backup.internal.BackupStatusMessage.Report;
+import org.uitto.backup.internal.ObjectStore;
 import org.uitto.log.GroupIdentity;
 import org.uitto.platform.Platform;
 
-/** Makes continuous backups while this node holds their lease. It has a thread of its own, so a slow location delays nothing else. */
+/** Makes continuous backups while this node holds their lease. It has threads of its own, so a slow location delays nothing else. */
 final class BackupAgent {
     private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(2);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(15);
@@ -36,12 +43,21 @@ final class BackupAgent {
     /** After a failed upload, the cluster gets this many times as long as the backup took before it is repeated. */
     private static final int IDLE_FACTOR = 4;
 
+    /** Without progress for five intervals, within these limits, the node gives up the lease. */
+    private static final Duration MIN_STALL = Duration.ofMinutes(1);
+
+    private static final Duration MAX_STALL = Duration.ofMinutes(5);
+
     private final ActorSystem<?> system;
     private final Platform platform;
     private final BackupHost host;
     private final BackupSettings settings;
     private final Supplier<CompletionStage<List<Report>>> reports;
     private final RestorePointWriter writer;
+    private final PointUploader uploader;
+    private final ObjectStore store;
+    private final ProgressWatch progress;
+    private final Duration stallLimit;
     private final Instant startedAt;
     private final long pollNanos;
     private final Thread thread = new Thread(this::run, "uitto-backups");
@@ -58,25 +74,39 @@ final class BackupAgent {
     private long copyNanos;
     private long learnAtNanos;
 
-    /** @param reports asks all nodes */
-    BackupAgent(
-            ActorSystem<?> system,
-            BackupCluster cluster,
-            BackupHost host,
-            BackupSettings settings,
-            Supplier<CompletionStage<List<Report>>> reports) {
-        this.system = system;
-        this.platform = new InterruptiblePlatform(Platform.of(system));
-        this.host = host;
-        this.settings = settings;
+    /**
+     * @param uploads runs one blocking task at a time
+     * @param reports asks all nodes
+     */
+    BackupAgent(BackupSetup setup, Executor uploads, Supplier<CompletionStage<List<Report>>> reports) {
+        this.system = setup.system();
+        this.platform = setup.platform();
+        this.host = setup.host();
+        this.settings = setup.settings();
+        this.store = setup.store();
         this.reports = reports;
-        this.writer = new RestorePointWriter(system, platform, cluster, host, settings);
+        this.progress = new ProgressWatch(platform);
+        this.uploader = new PointUploader(setup, uploads);
+        this.writer = new RestorePointWriter(setup, progress, uploader, this::onStored);
+        this.stallLimit = Collections.max(List.of(
+                MIN_STALL,
+                Collections.min(List.of(MAX_STALL, settings.interval().multipliedBy(5)))));
         this.startedAt = host.now();
         this.pollNanos = Math.min(settings.interval().toNanos(), MAX_POLL_INTERVAL.toNanos());
         this.learnAtNanos = platform.nanoTime();
     }
 
-    void start() {
+    /** Starts the threads, which end with the actor system. */
+    static void start(BackupSetup setup, Supplier<CompletionStage<List<Report>>> reports) {
+        ExecutorService uploads = Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "uitto-backup-uploads");
+            thread.setDaemon(true);
+            return thread;
+        });
+        new BackupAgent(setup, uploads, reports).start(uploads);
+    }
+
+    private void start(ExecutorService uploads) {
         host.spawn(
                 Behaviors.receive(GetReport.class)
                         .onAnyMessage(request -> {
@@ -87,25 +117,49 @@ final class BackupAgent {
                 BackupStatusMessage.ACTOR);
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "uitto-stop-backups", () -> {
-                    stop();
+                    stop(uploads);
                     lease.ifPresent(Lease::release);
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
-        system.classicSystem().registerOnTermination(this::stopAndWait);
+        system.classicSystem().registerOnTermination(() -> stopAndWait(uploads));
+        watchProgress();
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void stop() {
+    /** Gives up the lease if a thread is blocked, as by a network file system. The lease is renewed by an actor, which would never stop. */
+    Cancellable watchProgress() {
+        Duration period = stallLimit.dividedBy(10);
+        return system.scheduler()
+                .scheduleWithFixedDelay(
+                        period,
+                        period,
+                        () -> {
+                            if (holdsLease() && isStalled()) {
+                                report("There was no progress for " + stallLimit.toSeconds()
+                                        + " s, so this node gives up the lease. Check its connection to the location.");
+                                lease.ifPresent(Lease::release);
+                            }
+                        },
+                        system.executionContext());
+    }
+
+    private boolean isStalled() {
+        return progress.isStalled(stallLimit) || uploader.isStalled(stallLimit);
+    }
+
+    private void stop(ExecutorService uploads) {
         isStopped = true;
+        uploads.shutdownNow();
         thread.interrupt();
     }
 
     /** The caller may delete or reuse the node's folders once the system has terminated. */
-    private void stopAndWait() {
-        stop();
+    private void stopAndWait(ExecutorService uploads) {
+        stop(uploads);
         try {
             thread.join(STOP_TIMEOUT.toMillis());
+            uploads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -137,33 +191,38 @@ final class BackupAgent {
     }
 
     private void run() {
-        try (writer) {
+        try (store) {
             while (!isStopped) {
-                long sleepNanos;
-                try {
-                    sleepNanos = step();
-                } catch (IOException | RuntimeException | LinkageError e) {
-                    sleepNanos = onFailure(e);
-                }
+                long sleepNanos = step();
                 for (long endNanos = platform.nanoTime() + sleepNanos;
                         !isStopped && endNanos - platform.nanoTime() > 0; ) {
                     platform.sleep(Duration.ofNanos(endNanos - platform.nanoTime()));
                 }
             }
-        } catch (IOException e) {
-            system.log().warn("Cannot close {}: {}", settings.location(), e.toString());
         } finally {
             lease.ifPresent(Lease::release); // After a fatal error, another node takes over.
         }
     }
 
-    /** Returns the time until the next step. */
-    private long step() throws IOException {
+    /** Does what is due, and returns the nanoseconds until the next step. */
+    long step() {
+        progress.advance();
+        try {
+            return tryStep();
+        } catch (IOException | RuntimeException | LinkageError e) {
+            return onFailure(e);
+        } finally {
+            progress.stop();
+        }
+    }
+
+    private long tryStep() throws IOException {
         if (lease.isEmpty()) {
             writer.deleteLocalFiles();
             lease = host.openLease();
             return pollNanos;
         }
+        boolean isUploading = !writer.awaitUpload(Duration.ZERO);
         Optional<GroupIdentity> identity = host.identity();
         if (identity.isEmpty() || !holdsLease()) {
             writer.onLeaseLost();
@@ -171,6 +230,8 @@ final class BackupAgent {
             if (holdsLease()) {
                 lease.get().release();
                 return 2 * pollNanos;
+            } else if (isUploading || isStalled()) {
+                return pollNanos;
             }
             // Also without an identity, because a single node adopts it only with the next entry.
             boolean isAcquired = platform.join(lease.get().acquire().exceptionally(timeout -> false));
@@ -178,27 +239,25 @@ final class BackupAgent {
             return isAcquired ? 0 : pollNanos;
         }
         long remainingNanos = dueNanos - platform.nanoTime();
-        if (remainingNanos > 0 && !writer.hasBusyGroups()) {
+        if (remainingNanos > 0 && !writer.followsLogs()) {
             return Math.min(remainingNanos, pollNanos);
         }
-        RestorePoint point = writer.write(identity.get(), dueNanos, this::holdsLease, nanos -> copyNanos = nanos);
-        dueNanos = platform.nanoTime()
-                + settings.interval().toNanos()
-                - Math.max(0, Duration.between(point.time(), host.now()).toNanos());
+        dueNanos = writer.write(identity.get(), dueNanos, this::holdsLease, nanos -> copyNanos = nanos)
+                + settings.interval().toNanos();
+        return 0;
+    }
+
+    private void onStored() {
         learned = Optional.empty();
         copyNanos = 0;
         failureCount = 0;
-        String previous = error;
-        try {
-            writer.deleteExpired();
+        String problem = uploader.error();
+        if (!problem.isEmpty()) {
+            report(problem);
+        } else if (!error.isEmpty()) {
             error = "";
-        } catch (IOException e) {
-            report("Expired backups cannot be deleted. " + describe(e));
-        }
-        if (!previous.isEmpty() && error.isEmpty()) {
             system.log().info("Backups to {} have resumed.", settings.location());
         }
-        return 0;
     }
 
     private void learn() {
@@ -221,7 +280,12 @@ final class BackupAgent {
         if (isStopped) {
             return 0;
         }
-        report(describe(failure));
+        if (!uploader.isStalled(stallLimit)) {
+            report(describe(failure));
+        }
+        if (holdsLease() && writer.ownsLocation()) {
+            uploader.startExpiry(); // The location may be full.
+        }
         long delayNanos =
                 Math.max(Math.min(settings.interval().toNanos(), MAX_RETRY_DELAY.toNanos()), IDLE_FACTOR * copyNanos);
         copyNanos = 0;
@@ -234,7 +298,7 @@ final class BackupAgent {
         return delayNanos;
     }
 
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         boolean hasOwnMessage = failure instanceof IOException && !(failure instanceof FileSystemException);
         return hasOwnMessage && failure.getMessage() != null ? failure.getMessage() : failure.toString();
     }

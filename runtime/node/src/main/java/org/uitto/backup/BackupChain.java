@@ -5,11 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.uitto.log.LogPosition;
 
 /**
  * A backup together with the earlier backups that it is incremental to.
@@ -46,8 +43,9 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
     static BackupChain endingWith(Path newest, ChainFiles index, Fetcher fetcher) throws IOException {
         fetcher.fetch(newest);
         List<Path> files = new ArrayList<>(List.of(newest));
-        List<BackupSummary> summaries = new ArrayList<>(List.of(index.read(newest)));
-        while (needsEarlierBackup(summaries) || !index.isComplete()) {
+        index.prepend(newest, BackupSummary.contentsOf(newest));
+        List<BackupSummary> summaries = new ArrayList<>(List.of(index.newest().summary()));
+        while (!index.isComplete()) {
             BackupSummary later = summaries.get(summaries.size() - 1);
             Path file = files.get(files.size() - 1);
             Optional<BackupLabel.Before> before = later.label().before();
@@ -61,31 +59,18 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
                 throw new UnusableBackupException(file + " is an incremental backup, and its base backup is missing: "
                         + earlier + ". Put it into the same folder.");
             }
-            BackupSummary found = index.read(earlier);
-            if (found.label().id() != before.get().id() || files.contains(earlier)) {
+            BackupSummary.Contents found = BackupSummary.contentsOf(earlier);
+            if (found.summary().label().id() != before.get().id() || files.contains(earlier)) {
                 throw new UnusableBackupException(
                         earlier + " is not the base backup of " + file + ". Put the right one into the same folder.");
             }
             files.add(earlier);
-            summaries.add(found);
+            summaries.add(found.summary());
+            index.prepend(earlier, found);
         }
         Collections.reverse(files);
         Collections.reverse(summaries);
-        BackupChain chain = new BackupChain(files, summaries);
-        chain.fullBackupIndexes(); // Verifies that the chain has no gaps.
-        return chain;
-    }
-
-    /**
-     * Returns whether some group of the newest backup has no full backup in {@code summaries}, which are ordered newest
-     * first.
-     */
-    private static boolean needsEarlierBackup(List<BackupSummary> summaries) {
-        return summaries.get(0).groups().stream()
-                .anyMatch(group -> summaries.stream()
-                        .flatMap(summary -> summary.groups().stream())
-                        .noneMatch(found -> found.name().equals(group.name())
-                                && found.after().isEmpty()));
+        return new BackupChain(files, summaries);
     }
 
     /** Returns the groups of the newest backup, in file order. */
@@ -93,29 +78,8 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
         return summaries.get(summaries.size() - 1).groups();
     }
 
-    /** Returns, for each group of the newest backup, the index of the file that has its full backup. */
-    Map<String, Integer> fullBackupIndexes() throws UnusableBackupException {
-        Map<String, Integer> fullBackupIndexes = new HashMap<>();
-        for (GroupBackup group : newest()) {
-            LogPosition expected = group.last();
-            for (int at = files.size() - 1; at >= 0 && !fullBackupIndexes.containsKey(group.name()); at--) {
-                Path file = files.get(at);
-                GroupBackup found = summaries.get(at).groups().stream()
-                        .filter(each -> each.name().equals(group.name()))
-                        .findFirst()
-                        .orElseThrow(() -> new UnusableBackupException(file + " does not contain " + group.name()
-                                + ", although a later incremental backup depends on it."));
-                if (!found.last().equals(expected)) {
-                    throw new UnusableBackupException(file + " ends with entry " + found.last() + " of " + group.name()
-                            + ", but the next backup starts after " + expected + ".");
-                }
-                if (found.after().isEmpty()) {
-                    fullBackupIndexes.put(group.name(), at);
-                } else {
-                    expected = found.after().get();
-                }
-            }
-        }
-        return fullBackupIndexes;
+    /** Returns the groups that the newest backup could not copy. */
+    List<String> missing() {
+        return summaries.get(summaries.size() - 1).missing();
     }
 }

@@ -1,6 +1,7 @@
 package org.uitto.backup;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.BackupStatusMessage;
 import org.uitto.backup.internal.Relays;
+import org.uitto.internal.census.Census;
+import org.uitto.internal.census.CensusScope;
 import org.uitto.log.GroupId;
 
 /** The cluster operations that {@link Backups} depends on. */
@@ -23,13 +26,29 @@ public interface BackupCluster {
     /** Returns how long to wait for the first reply from the cluster, which may still be starting. */
     Duration discoveryTimeout();
 
-    /** Returns the groups of the node at {@code contact}, each with the member addresses known to that node. Omits those whose bootstrap waits for a member. */
+    /** Takes a census of the nodes at {@code addresses}, and of the members of their groups, except for the {@code skipped} nodes. */
+    default CompletionStage<Census> census(
+            Collection<String> addresses, Set<String> skipped, CensusScope scope, Duration timeout) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException(getClass() + " takes no census"));
+    }
+
+    /** Returns the addresses of all nodes that may have data, also of those that were forgotten automatically. */
+    default CompletionStage<List<String>> possibleHolders(Duration timeout) {
+        return CompletableFuture.completedFuture(contacts());
+    }
+
+    /**
+     * Returns the started groups of the node at {@code contact}, each with the member addresses known to that node.
+     *
+     * @deprecated it omits the stored groups; use {@link #census}
+     */
+    @Deprecated
     CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout);
 
     /** Returns the member addresses of {@code group} that are known to this system. */
     List<String> contactsOf(GroupId group);
 
-    /** Returns {@link #contactsOf} without forgotten nodes, and with unresponsive ones last, so that no group waits for a timeout. */
+    /** Returns {@link #contactsOf} without forgotten nodes and those that do not run the group, and with unresponsive ones last, so that no group waits for a timeout. */
     default List<String> sourcesOf(GroupId group) {
         return contactsOf(group);
     }

@@ -47,7 +47,10 @@ final class BackupFormat {
     /** Term and index of the last entry (8 bytes each). */
     static final byte GROUP_END = 6;
 
-    /** The number of groups (4 bytes). In a partial backup, the names of the missing groups follow, one in each line. */
+    /**
+     * The number of {@link #GROUP_END} records (4 bytes). In a partial backup, the names of the missing groups follow, one in each line. A section of
+     * such a group is its last copy from an earlier restore point.
+     */
     static final byte END = 7;
 
     /** See {@link GroupFile}. */
@@ -61,6 +64,15 @@ final class BackupFormat {
      * {@link GroupSectionHeader} (4 bytes), that header, and the entries as in {@link #ENTRIES}.
      */
     static final byte TAIL = 10;
+
+    /**
+     * Follows the {@link #GROUP} of a section that continues the group's previous one, from protocol version 6; see {@link SectionBase}. Even if the
+     * section has a snapshot, it omits the entries and events that the earlier sections have. These may be in the same file.
+     */
+    static final byte BASE = 11;
+
+    /** A page of the event history of such a section, in place of a {@link #CHUNK}; see {@code PageOutline}. */
+    static final byte OUTLINE = 12;
 
     static final int RECORD_HEADER_BYTES = 5;
     static final int CHECKSUM_BYTES = 4;

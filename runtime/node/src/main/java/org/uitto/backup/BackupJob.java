@@ -3,34 +3,34 @@ package org.uitto.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.backup.BackupSummary.Contents;
+import org.uitto.backup.BackupSummary.Ending;
 import org.uitto.backup.EntityLayoutReader.Layout;
+import org.uitto.backup.GroupSelector.Selection;
+import org.uitto.backup.SnapshotAndLogCopier.SnapshotPolicy;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
-import org.uitto.log.LogPosition;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
 
 /** Writes one backup to a file, one group at a time. Blocks its thread. */
 final class BackupJob {
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
     private static final int MAX_FILE_ATTEMPTS = 3;
 
     private final BackupCluster backupCluster;
@@ -38,45 +38,21 @@ final class BackupJob {
     private final Platform platform;
     private final Backups.Wanted request;
     private final ChainFiles baseFiles;
-    private final Set<String> fullInstead = new LinkedHashSet<>();
+    private final GroupSelector selector;
+
+    /** Present for a restore point. */
+    private final Optional<PointPlan> plan;
+
     private final Map<String, String> failed = new TreeMap<>();
     private final Set<String> unresponsive = new TreeSet<>();
-
-    private Optional<Continuation> continuation = Optional.empty();
+    private Set<String> reusingFiles = Set.of();
     private ConsistentCut.Span cutSpan = new ConsistentCut.Span(0, 0);
 
-    /**
-     * The plan of a restore point, which has all groups and one cut.
-     *
-     * @param before the previous point, which even a full backup names, so that its loss is noticed
-     * @param previous its contents, unless it is unreadable
-     * @param isIncremental false if every group is to be copied with its snapshot
-     * @param busy the groups whose logs are followed until {@code dueNanos}, the earliest time of the cut
-     * @param check throws if the backup must stop
-     */
-    record Continuation(
-            Optional<BackupLabel.Before> before,
-            Optional<Contents> previous,
-            boolean isIncremental,
-            long dueNanos,
-            Set<String> busy,
-            Omission omission,
-            BackupWriter.TailSource check) {}
-
-    /** Decides about an actor or entity type that earlier points have, but no node hosts. */
-    interface Omission {
-        /**
-         * Returns whether the point lacks it, or false if it has ceased to exist. Throws if no point should be made yet.
-         *
-         * @param isNew whether the previous point has it
-         */
-        boolean isOmitted(GroupId group, boolean isNew) throws IOException;
-    }
-
-    record Result(Contents contents, ConsistentCut.Span cut) {}
+    /** @param failed the groups that could not be copied, each with the reason */
+    record Result(Contents contents, ConsistentCut.Span cut, Map<String, String> failed) {}
 
     BackupJob(ActorSystem<?> system, BackupCluster backupCluster, Backups.Wanted request) {
-        this(system, Platform.of(system), backupCluster, request, new ChainFiles());
+        this(system, Platform.of(system), backupCluster, request, new ChainFiles(), Optional.empty());
     }
 
     /** @param baseFiles the snapshot files that need not be copied again */
@@ -85,107 +61,114 @@ final class BackupJob {
             Platform platform,
             BackupCluster backupCluster,
             Backups.Wanted request,
-            ChainFiles baseFiles) {
+            ChainFiles baseFiles,
+            Optional<PointPlan> plan) {
         this.baseFiles = baseFiles;
         this.system = system;
         this.platform = platform;
         this.backupCluster = backupCluster;
         this.request = request;
+        this.plan = plan;
+        this.selector = new GroupSelector(
+                platform,
+                backupCluster,
+                request.timeout(),
+                new GroupId(system.settings().config().getString("uitto.lease.group")),
+                plan.isPresent());
     }
 
     BackupReport run() throws IOException {
         Path file = request.file();
-        Collection<GroupId> groups = groups();
-        String clusterName = clusterName(groups);
         Optional<Contents> before = request.since().isPresent()
-                ? Optional.of(earlier(request.since().get(), clusterName))
+                ? Optional.of(earlier(request.since().get()))
                 : Optional.empty();
+        Selection groups = select(before);
         BackupLabel label = label(
-                clusterName,
+                groups,
                 before.map(earlier -> new BackupLabel.Before(
                         earlier.summary().label().id(),
-                        Objects.requireNonNull(request.since().get().getFileName())
-                                .toString())));
-
+                        String.valueOf(request.since().orElseThrow().getFileName()))));
+        String baseCluster =
+                before.map(earlier -> earlier.summary().label()).orElse(label).cluster();
+        if (!baseCluster.equals(label.cluster())) {
+            throw new UnusableBackupException(request.since().orElseThrow() + " is a backup of cluster \"" + baseCluster
+                    + "\", but this cluster is \"" + label.cluster()
+                    + "\" (uitto.cluster). Create a full backup instead.");
+        }
         try (BackupWriter writer = BackupWriter.create(file, label)) {
             writeGroupsAndFiles(writer, groups, before);
-            if (writer.mark().groups() == 0) {
-                throw new UnusableBackupException(
-                        failed.isEmpty()
-                                ? groups + " own no slices: their splits were cancelled."
-                                : String.join(" ", new LinkedHashSet<>(failed.values())));
-            }
-            fullInstead.removeAll(failed.keySet());
-            BackupSummary summary = writer.finish(failed.keySet()).summary();
+            Contents contents = writer.finish(failed.keySet());
+            List<String> fullInstead = writer.ends().keySet().stream()
+                    .filter(group ->
+                            before.flatMap(earlier -> earlier.endingOf(group)).isPresent()
+                                    && !contents.bases().containsKey(group))
+                    .map(GroupId::value)
+                    .filter(name -> !reusingFiles.contains(name))
+                    .toList();
+            groups.census().responsive().stream()
+                    .filter(node -> node.others().isUnknownBecause(Uncertainty.JOURNAL_UNRESPONSIVE))
+                    .forEach(node -> unresponsive.add(node.address()));
             unresponsive.removeAll(platform.join(backupCluster.forgotten(Set.copyOf(unresponsive), request.timeout())));
-            return new BackupReport(file, Files.size(file), summary, List.copyOf(fullInstead), failed, unresponsive);
+            return new BackupReport(file, Files.size(file), contents.summary(), fullInstead, failed, unresponsive);
         }
     }
 
-    /** Writes a restore point. Fails unless every hosted group can be copied. */
-    Result run(Continuation plan) throws IOException {
-        continuation = Optional.of(plan);
-        Collection<GroupId> groups = groups();
-        Set<String> omitted =
-                plan.previous().isPresent() ? omitted(plan.previous().get(), groups, plan.omission()) : Set.of();
-        try (BackupWriter writer = BackupWriter.create(request.file(), label(clusterName(groups), plan.before()))) {
-            writeGroupsAndFiles(writer, groups, plan.previous().filter(any -> plan.isIncremental()));
-            return new Result(writer.finish(omitted), cutSpan);
+    /** Writes a restore point, with the last copies of the groups that cannot be copied. */
+    Result run(LastCopyWriter lastCopies) throws IOException {
+        PointPlan point = plan.orElseThrow();
+        Selection groups = select(point.previous());
+        try (BackupWriter writer = BackupWriter.create(request.file(), label(groups, point.before()), false)) {
+            writeGroupsAndFiles(writer, groups, point.base());
+            lastCopies.write(writer, point, failed.keySet());
+            return new Result(writer.finish(failed.keySet()), cutSpan, failed);
         }
     }
 
-    private BackupLabel label(String clusterName, Optional<BackupLabel.Before> before) {
+    private Selection select(Optional<Contents> previous) throws IOException {
+        Selection groups = selector.select(request.actors(), previous);
+        unresponsive.clear();
+        unresponsive.addAll(groups.census().unresponsive());
+        return groups;
+    }
+
+    private BackupLabel label(Selection groups, Optional<BackupLabel.Before> before) throws IOException {
+        String cluster =
+                plan.isPresent() ? system.settings().config().getString("uitto.cluster") : clusterName(groups.copied());
         long id = platform.randomLong() | 1; // Never 0.
-        return new BackupLabel(id, clusterName, Instant.ofEpochMilli(platform.currentTimeMillis()), before);
-    }
-
-    private Set<String> omitted(Contents previous, Collection<GroupId> hosted, Omission omission) throws IOException {
-        Set<GroupId> absent = new TreeSet<>(previous.endings().keySet());
-        previous.summary().missing().forEach(name -> absent.add(new GroupId(name)));
-        absent.removeIf(group -> hosted.contains(group) || ownsNoSlices(group, hosted));
-        Set<String> omitted = new TreeSet<>();
-        for (GroupId group : absent) {
-            boolean isNew = previous.endingOf(group).isPresent();
-            if ((isNew
-                            && !platform.join(backupCluster.forgotten(Set.copyOf(unresponsive), request.timeout()))
-                                    .containsAll(unresponsive))
-                    || hosted.stream()
-                            .map(SliceOwners::firstGroupOf)
-                            .anyMatch(SliceOwners.firstGroupOf(group)::equals)) {
-                throw new UnusableBackupException("No responding node hosts " + group + ". See \"status\".");
-            } else if (omission.isOmitted(group, isNew)) {
-                omitted.add(group.value());
-            }
-        }
-        return omitted;
+        return new BackupLabel(id, cluster, Instant.ofEpochMilli(platform.currentTimeMillis()), before);
     }
 
     /** Starts over if a node fails while its files are being copied, because no other node has the same snapshot, or if the cut fails. */
-    private void writeGroupsAndFiles(BackupWriter writer, Collection<GroupId> groups, Optional<Contents> before)
+    private void writeGroupsAndFiles(BackupWriter writer, Selection first, Optional<Contents> before)
             throws IOException {
         SnapshotFileCopier files = new SnapshotFileCopier(platform, backupCluster, request.timeout(), baseFiles);
         BackupWriter.Mark start = writer.mark();
         Cancellable renewal = files.renewLeases(system, writer);
         try {
             for (int attempt = 1; ; attempt++) {
-                before.filter(any -> continuation.isEmpty()).ifPresent(earlier -> reportMissingGroups(earlier, groups));
+                Selection groups = attempt == 1
+                        ? first
+                        : select(plan.map(PointPlan::previous).orElse(before));
                 try {
                     writeConsistently(writer, groups, before);
-                    // An entity type's layout also names groups that no node has reported.
-                    writer.ends().keySet().forEach(group -> failed.remove(group.value()));
-                    fullInstead.removeAll(files.copyAll(writer));
-                    return;
+                    reusingFiles = files.copyAll(writer);
+                    break;
                 } catch (UnusableBackupException e) {
                     if (attempt == MAX_FILE_ATTEMPTS) {
                         throw e;
                     }
                     writer.truncateTo(start);
                     failed.clear();
-                    fullInstead.clear();
                 }
             }
         } finally {
             renewal.cancel();
+        }
+        if (writer.ends().isEmpty()) {
+            throw new UnusableBackupException(
+                    failed.isEmpty()
+                            ? first.copied() + " own no slices: their splits were cancelled."
+                            : String.join(" ", new LinkedHashSet<>(failed.values())));
         }
     }
 
@@ -205,60 +188,24 @@ final class BackupJob {
         throw first.orElseThrow();
     }
 
-    /** Reports groups that have disappeared since the base backup, if all groups were requested. */
-    private void reportMissingGroups(Contents earlier, Collection<GroupId> groups) {
-        if (request.actors().isEmpty()) {
-            earlier.endings().keySet().stream()
-                    .filter(group -> !groups.contains(group) && !ownsNoSlices(group, groups))
-                    .forEach(group -> failed.put(
-                            group.value(), "The base backup contains this group, but no responding node hosts it."));
-        }
-    }
-
-    /** Returns whether the layout of its entity type confirms that {@code group} is not needed, as after a restore that has undone a split. */
-    private boolean ownsNoSlices(GroupId group, Collection<GroupId> hosted) {
-        try {
-            return SliceOwners.typeOf(group.value())
-                    .filter(type -> hosted.contains(new GroupId(SliceOwners.firstGroupOf(type))))
-                    .map(type -> platform.join(backupCluster.layoutOf(type)))
-                    .filter(layout -> layout.withoutSlices().contains(group.value()))
-                    .isPresent();
-        } catch (CompletionException layoutUnavailable) {
-            return false;
-        }
-    }
-
-    private void writeConsistently(BackupWriter writer, Collection<GroupId> groups, Optional<Contents> before)
+    private void writeConsistently(BackupWriter writer, Selection groups, Optional<Contents> before)
             throws IOException {
         Optional<ConsistentCut> cut = backupCluster
                 .relays()
                 .map(relays -> new ConsistentCut(
-                        platform,
-                        backupCluster,
-                        relays,
-                        writer,
-                        request.timeout(),
-                        unresponsive,
-                        continuation.isPresent()));
-        BackupWriter.TailSource check = continuation.map(Continuation::check).orElse(() -> {});
+                        platform, backupCluster, relays, writer, request.timeout(), unresponsive, plan.isPresent()));
+        BackupWriter.TailSource check = plan.map(PointPlan::check).orElse(() -> {});
         try {
             cut.ifPresent(pending -> writer.pollBeforeEachRecord(() -> {
                 check.poll();
-                pending.follow(groups);
+                pending.follow(groups.copied());
             }));
             writeAll(writer, groups, before);
-            if (continuation.isPresent()) {
-                if (!failed.isEmpty()) { // Another attempt would only wait for the same groups.
-                    throw new IOException(String.join(" ", new LinkedHashSet<>(failed.values())));
-                }
-                cut.orElseThrow()
-                        .followUntil(
-                                continuation.get().dueNanos(),
-                                continuation.get().busy(),
-                                check);
+            if (plan.isPresent()) {
+                cut.orElseThrow().followUntilDue(plan.get());
             }
             if (cut.isPresent()) {
-                cut.get().complete(() -> writeNewGroups(writer, before));
+                cut.get().complete(() -> writeNewGroups(writer, before), group -> writeAgain(writer, group));
                 cutSpan = cut.get().span();
             }
         } finally {
@@ -266,13 +213,23 @@ final class BackupJob {
         }
     }
 
+    /** Implements {@link ConsistentCut.SnapshotCopier}. Earlier releases read only one section of a group in a file. */
+    private void writeAgain(BackupWriter writer, GroupId group) throws IOException {
+        Ending earlier = writer.reopen(group);
+        if (earlier.configuration().version() < ProtocolVersion.SIXTH) {
+            throw new UnusableBackupException(
+                    "The log of " + group
+                            + " was compacted while other groups were being copied. Run \"upgrade\", raise uitto.snapshot.retained-log-bytes, or run the backup when the write load is lower.");
+        }
+        write(writer, group, true, Optional.of(earlier), SnapshotPolicy.ALWAYS);
+    }
+
     /** Implements {@link ConsistentCut.NewGroups}. */
     private Object writeNewGroups(BackupWriter writer, Optional<Contents> before) throws IOException {
         Map<String, Layout> layouts = new TreeMap<>();
         Set<GroupId> all = new TreeSet<>(writer.ends().keySet());
         if (request.actors().isEmpty()) {
-            all.addAll(discover(platform, backupCluster, request.timeout(), unresponsive)
-                    .groups());
+            all.addAll(selector.started(writer.ends().keySet(), unresponsive));
         }
         for (GroupId group : List.copyOf(all)) {
             String type = SliceOwners.typeOf(group.value()).orElse("");
@@ -299,10 +256,10 @@ final class BackupJob {
     }
 
     /** Writes the groups, and records failures so that the other groups are still backed up. */
-    private void writeAll(BackupWriter writer, Collection<GroupId> groups, Optional<Contents> before)
-            throws IOException {
+    private void writeAll(BackupWriter writer, Selection groups, Optional<Contents> before) throws IOException {
+        groups.unavailable().forEach((group, reason) -> failed.put(group.value(), reason));
         Map<String, List<GroupId>> byEntityType = new TreeMap<>();
-        for (GroupId group : groups) {
+        for (GroupId group : groups.copied()) {
             Optional<String> type = SliceOwners.typeOf(group.value());
             if (type.isPresent()) {
                 byEntityType
@@ -313,16 +270,42 @@ final class BackupJob {
             }
         }
         for (Map.Entry<String, List<GroupId>> type : byEntityType.entrySet()) {
-            failed.putAll(copierOf(type.getKey())
-                    .copy(
-                            writer,
-                            type.getValue(),
-                            (group, needsSnapshot) -> writeIfPossible(writer, group, needsSnapshot, before)));
+            writeType(writer, type.getKey(), type.getValue(), before);
+        }
+        // An entity type's layout also names groups that have started since the census.
+        writer.ends().keySet().forEach(group -> failed.remove(group.value()));
+    }
+
+    private void writeType(BackupWriter writer, String type, List<GroupId> groups, Optional<Contents> before)
+            throws IOException {
+        BackupWriter.Mark start = writer.mark();
+        copierOf(type)
+                .copy(
+                        writer,
+                        groups,
+                        (group, needsSnapshot) -> plan.isPresent() && failed.containsKey(group.value())
+                                ? Optional.of(failed.get(group.value()))
+                                : writeIfPossible(writer, group, needsSnapshot, before))
+                .forEach(failed::putIfAbsent);
+        GroupId first = new GroupId(SliceOwners.firstGroupOf(type));
+        Set<GroupId> earlier = plan.flatMap(PointPlan::previous)
+                .map(point -> point.endings().keySet())
+                .orElse(Set.of());
+        if (failed.containsKey(first.value()) && earlier.contains(first) && !earlier.containsAll(groups)) {
+            writer.truncateTo(start);
+            groups.forEach(group -> failed.putIfAbsent(
+                    group.value(), "Its type was split after the last copy of " + first + ", which cannot be copied."));
         }
     }
 
     private EntityTypeCopier copierOf(String type) {
-        return new EntityTypeCopier(platform, type, request.actors().isEmpty(), () -> backupCluster.layoutOf(type));
+        return new EntityTypeCopier(
+                platform,
+                type,
+                request.actors().isEmpty(),
+                () -> failed.containsKey(SliceOwners.firstGroupOf(type))
+                        ? CompletableFuture.failedFuture(new IllegalStateException("It has no leader"))
+                        : backupCluster.layoutOf(type));
     }
 
     /** Writes one group, or returns the reason why that is not possible. */
@@ -339,137 +322,50 @@ final class BackupJob {
     }
 
     /** Reads the base backup. An incremental backup refers to it by file name only, so that the folder can be moved. */
-    private Contents earlier(Path since, String clusterName) throws IOException {
+    private Contents earlier(Path since) throws IOException {
         Path folder = since.toAbsolutePath().normalize().getParent();
         if (!Objects.equals(folder, request.file().toAbsolutePath().normalize().getParent())) {
             throw new UnusableBackupException(request.file() + " cannot be incremental to " + since
                     + ": both files must be in the same folder, because a restore needs both.");
         }
         BackupChain.endingWith(since, baseFiles); // A backup on top of an incomplete chain could never be restored.
-        Contents earlier = baseFiles.newest();
-        if (!earlier.summary().label().cluster().equals(clusterName)) {
-            throw new UnusableBackupException(since + " is a backup of cluster \""
-                    + earlier.summary().label().cluster() + "\", but this cluster is \"" + clusterName
-                    + "\" (uitto.cluster). Create a full backup instead.");
-        }
-        return earlier;
-    }
-
-    private Collection<GroupId> groups() throws IOException {
-        Discovery found = found();
-        Collection<GroupId> present = found.groups();
-        unresponsive.addAll(found.silent());
-        if (present.isEmpty()) {
-            throw new UnusableBackupException(
-                    "No node at any of " + backupCluster.contacts()
-                            + " reported a replicated actor within "
-                            + backupCluster.discoveryTimeout().toMillis()
-                            + " ms (uitto.proxy.give-up-after). Are they up, and is uitto.system-name the name of their actor system?");
-        }
-        TreeSet<GroupId> groups = new TreeSet<>();
-        request.actors().forEach(name -> groups.add(new GroupId(name)));
-        groups.removeAll(present);
-        if (!groups.isEmpty()) {
-            throw new UnusableBackupException(
-                    "No node hosts " + groups + ", or not all initial members do yet. Known groups: " + present + ".");
-        }
-        request.actors().forEach(name -> groups.add(new GroupId(name)));
-        return groups.isEmpty() ? present : groups;
-    }
-
-    /** Retries until some node reports a group, or until the command timeout has passed. */
-    private Discovery found() {
-        long startNanos = platform.nanoTime();
-        Discovery found = discover(platform, backupCluster, request.timeout(), Set.of());
-        while (found.groups().isEmpty()
-                && platform.nanoTime() - startNanos
-                        < backupCluster.discoveryTimeout().toNanos()) {
-            platform.sleep(RETRY_INTERVAL);
-            found = discover(platform, backupCluster, request.timeout(), Set.of());
-        }
-        return found;
+        return baseFiles.newest();
     }
 
     private void write(BackupWriter writer, GroupId group, boolean needsSnapshot, Optional<Contents> before)
             throws IOException {
-        Optional<BackupSummary.Ending> earlier = before.flatMap(contents -> contents.endingOf(group));
+        boolean wantsSnapshot = plan.filter(point -> point.kind() == PointPlan.Kind.WITH_SNAPSHOTS)
+                .isPresent();
+        write(
+                writer,
+                group,
+                needsSnapshot,
+                before.flatMap(contents -> contents.endingOf(group)),
+                wantsSnapshot ? SnapshotPolicy.IF_NEWER : SnapshotPolicy.NEVER);
+    }
+
+    private void write(
+            BackupWriter writer, GroupId group, boolean needsSnapshot, Optional<Ending> earlier, SnapshotPolicy policy)
+            throws IOException {
         BackupWriter.Mark begin = writer.mark();
         SnapshotAndLogCopier copy =
                 new SnapshotAndLogCopier(platform, backupCluster, group, request.timeout(), unresponsive);
-        for (int attempt = 1; ; attempt++) {
+        for (int attempt = 1; attempt <= SnapshotAndLogCopier.MAX_ATTEMPTS; attempt++) {
             BackupSourceSelector.Source source =
                     copy.source(needsSnapshot, attempt == 1 ? baseFiles.sourceOf(group) : Optional.empty());
-            boolean isIncremental = earlier.isPresent()
-                    && copy.reachesBackTo(
-                            source, earlier.get().last(), earlier.get().configuration());
-            LogPosition after = isIncremental ? earlier.orElseThrow().last() : LogPosition.ZERO;
-            if (tryWrite(copy, writer, source, after, attempt)) {
-                if (earlier.isPresent() && !isIncremental) {
-                    fullInstead.add(group.value());
+            try {
+                if (copy.write(writer, source, earlier, policy)) {
+                    return;
                 }
-                return;
+            } catch (UnusableBackupException e) { // The source has failed, and the next attempt takes another replica.
+                if (attempt == SnapshotAndLogCopier.MAX_ATTEMPTS) {
+                    throw e;
+                }
             }
             writer.truncateTo(begin);
-            if (attempt == SnapshotAndLogCopier.MAX_ATTEMPTS) {
-                throw new UnusableBackupException(
-                        "The log of " + group + " was compacted faster than it could be read, " + attempt
-                                + " times in a row. Run the backup closer to the nodes, or when the write load is lower.");
-            }
         }
-    }
-
-    /** Attempts the copy. If the source has failed, returns false so that the caller retries with another replica. */
-    private static boolean tryWrite(
-            SnapshotAndLogCopier copy,
-            BackupWriter writer,
-            BackupSourceSelector.Source source,
-            LogPosition after,
-            int attempt)
-            throws IOException {
-        try {
-            return copy.write(writer, source, after);
-        } catch (UnusableBackupException e) {
-            if (attempt == SnapshotAndLogCopier.MAX_ATTEMPTS) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    /**
-     * The result of discovering the cluster's groups.
-     *
-     * @param groups the groups that any responding node has a replica of
-     * @param silent the addresses of members that did not reply
-     */
-    private record Discovery(SortedSet<GroupId> groups, SortedSet<String> silent) {}
-
-    /**
-     * Discovers all groups. Follows the member lists from node to node, because each group may have different members.
-     */
-    private static Discovery discover(Platform platform, BackupCluster cluster, Duration timeout, Set<String> skipped) {
-        Discovery found = new Discovery(new TreeSet<>(), new TreeSet<>());
-        Set<String> asked = new HashSet<>(skipped);
-        Set<String> next = new TreeSet<>(cluster.contacts());
-        next.removeAll(skipped);
-        while (!next.isEmpty()) {
-            Map<String, CompletableFuture<Optional<Map<GroupId, Set<String>>>>> replies = new TreeMap<>();
-            next.forEach(contact -> replies.put(
-                    contact,
-                    cluster.groups(contact, timeout)
-                            .handle((groups, failure) -> Optional.ofNullable(groups))
-                            .toCompletableFuture()));
-            asked.addAll(next);
-            next.clear();
-            replies.forEach((contact, reply) -> platform.join(reply)
-                    .ifPresentOrElse(
-                            groups -> groups.forEach((group, members) -> {
-                                found.groups().add(group);
-                                next.addAll(members);
-                            }),
-                            () -> found.silent().add(contact)));
-            next.removeAll(asked);
-        }
-        return found;
+        throw new UnusableBackupException("The log of " + group + " was compacted faster than it could be read, "
+                + SnapshotAndLogCopier.MAX_ATTEMPTS
+                + " times in a row. Run the backup closer to the nodes, or when the write load is lower.");
     }
 }

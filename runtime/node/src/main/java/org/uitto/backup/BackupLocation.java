@@ -1,13 +1,10 @@
 package org.uitto.backup;
 
 import com.typesafe.config.Config;
-import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,13 +24,13 @@ import org.uitto.platform.Platform;
 
 /** Reads the continuous backups in a bucket or a directory. Changes nothing there. Every method blocks. Not thread-safe. */
 public final class BackupLocation implements Closeable {
-    private static final int READ_BYTES = 4 << 20;
 
     /** The most by which the clock of the caller may be behind a time that it accepts. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
     private final String location;
     private final ObjectStore store;
+    private final PointReader reader;
     private final Path workDirectory;
     private final List<Path> downloads = new ArrayList<>();
 
@@ -56,6 +53,7 @@ public final class BackupLocation implements Closeable {
         this.location = BackupSettings.normalize(location);
         this.workDirectory = BackupSettings.workDirectory(config);
         this.store = ObjectStore.open(location, config);
+        this.reader = new PointReader(this.location, store, () -> {});
     }
 
     /**
@@ -123,6 +121,11 @@ public final class BackupLocation implements Closeable {
         }
     }
 
+    /** Reads one object, and returns its contents, which show whether the point is partial. */
+    public BackupSummary summaryOf(RestorePoint point) throws IOException {
+        return contentsOf(point).summary();
+    }
+
     /** Returns the point that {@link #download} would take, without reading it. */
     public RestorePoint pointAt(Optional<Instant> time) throws IOException {
         return pointAt(points(), time);
@@ -152,7 +155,7 @@ public final class BackupLocation implements Closeable {
                 .filter(next -> next.sequence() > point.sequence())
                 .findFirst()
                 .filter(next -> next.sequence() > point.sequence() + 1 && !time.equals(point.time()))
-                .map(next -> missing(RestorePoint.prefixOf(point.sequence() + 1) + "*"));
+                .map(next -> reader.missing(RestorePoint.prefixOf(point.sequence() + 1) + "*"));
     }
 
     private static Optional<RestorePoint> last(List<RestorePoint> points, Predicate<RestorePoint> filter) {
@@ -169,10 +172,10 @@ public final class BackupLocation implements Closeable {
 
     private void fetch(String name, Path file) throws IOException {
         if (RestorePoint.parse(name).isEmpty()) {
-            throw missing(name);
+            throw reader.missing(name);
         } else if (!Files.exists(file)) {
             try (PartialBackupFile partial = PartialBackupFile.create(file)) {
-                open(name).transferTo(Channels.newOutputStream(partial.channel()));
+                reader.open(name).transferTo(Channels.newOutputStream(partial.channel()));
                 partial.rename();
             }
         }
@@ -194,8 +197,8 @@ public final class BackupLocation implements Closeable {
                         .filter(name -> !names.contains(name))
                         .filter(name -> !point.isFull()
                                 || point.sequence() > points.get(0).sequence())
-                        .ifPresent(name ->
-                                problems.put(name, String.valueOf(missing(name).getMessage())));
+                        .ifPresent(name -> problems.put(
+                                name, String.valueOf(reader.missing(name).getMessage())));
                 Optional<Long> baseId = before.map(base -> goodIds.get(base.fileName()));
                 if (point.isFull()
                         || (baseId.isPresent()
@@ -220,45 +223,7 @@ public final class BackupLocation implements Closeable {
     }
 
     BackupSummary.Contents contentsOf(RestorePoint point) throws IOException {
-        return BackupSummary.contentsOf(Path.of(point.name()), open(point.name()));
-    }
-
-    ObjectStore store() {
-        return store;
-    }
-
-    private UnusableBackupException missing(String name) {
-        return new UnusableBackupException(location + "/" + name + " is missing.");
-    }
-
-    /** Reads an object in ranges, so that a failed request repeats little. */
-    private InputStream open(String name) {
-        return new InputStream() {
-            private ByteArrayInputStream range = new ByteArrayInputStream(new byte[0]);
-            private long offset;
-
-            private InputStream current() throws IOException {
-                if (range.available() == 0 && offset % READ_BYTES == 0) {
-                    try {
-                        range = new ByteArrayInputStream(store.read(name, offset, READ_BYTES));
-                    } catch (NoSuchFileException e) {
-                        throw missing(name);
-                    }
-                    offset += range.available();
-                }
-                return range;
-            }
-
-            @Override
-            public int read() throws IOException {
-                return current().read();
-            }
-
-            @Override
-            public int read(byte[] bytes, int start, int length) throws IOException {
-                return current().read(bytes, start, length);
-            }
-        };
+        return reader.contentsOf(point);
     }
 
     /** Deletes the downloaded files. */

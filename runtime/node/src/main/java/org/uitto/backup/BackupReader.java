@@ -29,11 +29,23 @@ final class BackupReader {
     private static final String CORRUPT_AT = " is corrupt at byte ";
     private static final int MAX_BODY_BYTES = 1 << 30;
 
+    /** The place of a record in its file. */
+    record Place(long offset, long number, byte kind, int bodyBytes) {
+        int lengthBytes() {
+            return BackupFormat.RECORD_HEADER_BYTES + bodyBytes + BackupFormat.CHECKSUM_BYTES;
+        }
+    }
+
     /** Receives the records of a file, in order. */
     interface Visitor {
+        /** Announces each record. */
+        default void next(Place place) {}
+
         default void label(BackupLabel label) throws IOException {}
 
         default void group(GroupSectionHeader label) throws IOException {}
+
+        default void base(SectionBase base) {}
 
         default void entries(List<EntryBatch> batches) throws IOException {}
 
@@ -46,7 +58,7 @@ final class BackupReader {
         /** Receives further entries of a group that has ended. */
         default void tail(GroupSectionHeader header, List<EntryBatch> batches) {}
 
-        /** Receives the next page of the event history of the group that has ended last. */
+        /** Receives the next page, or its outline, of the event history of the group that has ended last. */
         default void history(EventPage page) throws IOException {}
 
         /** Starts a snapshot file. Its name is untrusted unless a manifest lists it. */
@@ -66,6 +78,7 @@ final class BackupReader {
     private int groups;
     private @Nullable GroupId historyName;
     private boolean isInHistory;
+    private boolean isEnd;
 
     /** The checksum of the snapshot file that is being read. */
     private @Nullable FileChecksum fileSum;
@@ -93,9 +106,17 @@ final class BackupReader {
 
     /** Reads {@code file} from {@code bytes}, which stays open. */
     static void read(Path file, InputStream bytes, Visitor visitor) throws IOException {
-        DataInputStream input = new DataInputStream(new BufferedInputStream(bytes, 1 << 18));
+        BackupReader reader = open(file, bytes, visitor);
+        while (reader.hasNext()) {
+            reader.readNext();
+        }
+    }
+
+    /** Starts to read {@code file} one record at a time. */
+    static BackupReader open(Path file, InputStream bytes, Visitor visitor) throws IOException {
+        DataInputStream input = new DataInputStream(new BufferedInputStream(bytes));
         checkHeader(file, input.readNBytes(BackupFormat.HEADER_BYTES));
-        new BackupReader(file, input, visitor).readAll();
+        return new BackupReader(file, input, visitor);
     }
 
     private static void checkHeader(Path file, byte[] header) throws UnusableBackupException {
@@ -112,43 +133,61 @@ final class BackupReader {
         }
     }
 
-    private void readAll() throws IOException {
-        boolean isEnd = false;
-        while (!isEnd) {
-            byte kind;
-            byte[] body;
-            try {
-                kind = input.readByte();
-                int length = input.readInt();
-                if (length < 0 || length > MAX_BODY_BYTES) {
-                    throw new UnusableBackupException(
-                            file + CORRUPT_AT + offset + ": invalid record length of " + length + " bytes.");
-                }
-                body = input.readNBytes(length);
-                if (body.length < length || input.readInt() != BackupFormat.checksum(records, kind, body)) {
-                    throw body.length < length ? new EOFException() : corrupt("checksum mismatch.", null);
-                }
-            } catch (EOFException e) {
+    boolean hasNext() {
+        return !isEnd;
+    }
+
+    /** Reads one record, and returns its length in bytes. */
+    int readNext() throws IOException {
+        byte kind;
+        byte[] body;
+        try {
+            kind = input.readByte();
+            int length = input.readInt();
+            if (length < 0 || length > MAX_BODY_BYTES) {
                 throw new UnusableBackupException(
-                        file + " is truncated after byte " + offset
-                                + ". The copy was incomplete, or the disk was full. Copy it again, or use another backup.",
-                        e);
+                        file + CORRUPT_AT + offset + ": invalid record length of " + length + " bytes.");
             }
-            try {
-                isEnd = dispatch(kind, body);
-            } catch (IllegalArgumentException
-                    | BufferUnderflowException
-                    | KryoException
-                    | EOFException
-                    | UTFDataFormatException e) {
-                throw corrupt(String.valueOf(e.getMessage()), e);
+            body = input.readNBytes(length);
+            if (body.length < length || input.readInt() != BackupFormat.checksum(records, kind, body)) {
+                throw body.length < length ? new EOFException() : corrupt("checksum mismatch.", null);
             }
-            offset += BackupFormat.RECORD_HEADER_BYTES + body.length + BackupFormat.CHECKSUM_BYTES;
-            records++;
+        } catch (EOFException e) {
+            throw new UnusableBackupException(
+                    file + " is truncated after byte " + offset
+                            + ". The copy was incomplete, or the disk was full. Copy it again, or use another backup.",
+                    e);
         }
-        if (input.read() >= 0) {
+        Place place = new Place(offset, records, kind, body.length);
+        visitor.next(place);
+        try {
+            isEnd = dispatch(kind, body);
+        } catch (IllegalArgumentException
+                | BufferUnderflowException
+                | KryoException
+                | EOFException
+                | UTFDataFormatException e) {
+            throw corrupt(String.valueOf(e.getMessage()), e);
+        }
+        offset += place.lengthBytes();
+        records++;
+        if (isEnd && input.read() >= 0) {
             throw corrupt("unexpected data after the end of the backup.", null);
         }
+        return place.lengthBytes();
+    }
+
+    /** Verifies a record that was read again from its {@code place}, and returns its body. */
+    static byte[] bodyOf(Path file, Place place, byte[] record) throws UnusableBackupException {
+        if (record.length == place.lengthBytes()) {
+            int end = record.length - BackupFormat.CHECKSUM_BYTES;
+            byte[] body = Arrays.copyOfRange(record, BackupFormat.RECORD_HEADER_BYTES, end);
+            if (ByteBuffer.wrap(record).getInt(end) == BackupFormat.checksum(place.number(), place.kind(), body)) {
+                return body;
+            }
+        }
+        throw new UnusableBackupException(
+                file + CORRUPT_AT + place.offset() + ": it has changed while it was being read.");
     }
 
     private UnusableBackupException corrupt(String reason, @Nullable Throwable cause) {
@@ -179,6 +218,8 @@ final class BackupReader {
             }
             case BackupFormat.ENTRIES -> visitor.entries(BackupLayout.toBatches(body));
             case BackupFormat.TAIL -> tail(body);
+            case BackupFormat.BASE -> visitor.base(SectionBase.ofBytes(body));
+            case BackupFormat.OUTLINE -> visitor.history(EventPage.ofBytes(body));
             case BackupFormat.SNAPSHOT -> visitor.snapshot(BackupLayout.toSnapshot(body));
             case BackupFormat.CHUNK -> {
                 if (isInHistory) {

@@ -17,7 +17,8 @@ import org.uitto.backup.internal.BackupStatusMessage.Report;
  * @param expiry the time by which every backup that has been started so far is deleted, provided that backups keep succeeding. It applies to
  *     an entity whose erasure is complete
  * @param errors why the attempts since the last point have failed, each with its node
- * @param omitted the groups that earlier points contain and the newest does not, because no node hosts them although they are not retired
+ * @param omitted the groups that the newest point could not copy, as when no node runs them. Their last copies do not expire until they run
+ *     again or are retired
  */
 public record BackupStatus(
         String location,

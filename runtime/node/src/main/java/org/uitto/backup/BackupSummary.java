@@ -15,10 +15,12 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.uitto.history.EventPage;
 import org.uitto.log.Configuration;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.internal.ManifestPrefix;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
@@ -28,7 +30,8 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
  *
  * @param label the file's header
  * @param groups the groups that it contains, in file order
- * @param missing the groups that could not be copied; the backup is partial if there are any
+ * @param missing the groups that could not be copied; the backup is partial if there are any. Of those that are also among
+ *     the {@code groups}, it has an outdated copy
  */
 public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing) {
     public BackupSummary {
@@ -68,19 +71,40 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
      *
      * @param manifests those of the snapshots that own files
      * @param files the snapshot files that this backup contains itself
+     * @param bases for each group that depends on the base backup, the entry at which it must end there
+     * @param outlineBytes the size of the {@link BackupFormat#OUTLINE} records
      */
     record Contents(
             BackupSummary summary,
             Map<GroupId, Ending> endings,
             Map<GroupId, SnapshotManifest> manifests,
-            Set<GroupFile> files) {
+            Set<GroupFile> files,
+            Map<GroupId, LogPosition> bases,
+            long outlineBytes) {
         Optional<Ending> endingOf(GroupId group) {
             return Optional.ofNullable(endings.get(group));
         }
     }
 
-    /** The last entry of a group's backup, and the group's configuration at that time. */
-    record Ending(LogPosition last, Configuration configuration) {}
+    /**
+     * The last entry of a group's backup, and the group's configuration at that time.
+     *
+     * @param base empty after an increment from before protocol version 6, which does not record it
+     */
+    record Ending(LogPosition last, Configuration configuration, Optional<SectionBase> base) {
+        Ending extendedTo(LogPosition position, Configuration latest) {
+            return new Ending(position, latest, base.map(known -> known.withLast(position)));
+        }
+
+        Ending withHistory(long index) {
+            return new Ending(last, configuration, base.map(known -> known.withHistory(index)));
+        }
+
+        /** Returns the base to record in the next section; empty if a node of the group might not read it. */
+        Optional<SectionBase> baseFor(Configuration next) {
+            return base.filter(any -> next.version() >= ProtocolVersion.SIXTH);
+        }
+    }
 
     /**
      * Collects the summary and checks that the records are consistent. The checksums have been verified, so an
@@ -101,6 +125,10 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         private LogPosition last = LogPosition.ZERO;
         private long entryCount;
         private long entryBytes;
+        private long outlineBytes;
+        private final Map<GroupId, LogPosition> bases = new HashMap<>();
+        private Optional<SectionBase> base = Optional.empty();
+        private LogPosition continued = LogPosition.ZERO;
         private List<String> missing = List.of();
 
         Contents contents() {
@@ -108,7 +136,28 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                     new BackupSummary(label, List.copyOf(groups.values()), missing),
                     Map.copyOf(endings),
                     manifests,
-                    files);
+                    files,
+                    bases,
+                    outlineBytes);
+        }
+
+        @Override
+        public void next(BackupReader.Place place) {
+            outlineBytes += place.kind() == BackupFormat.OUTLINE ? place.lengthBytes() : 0;
+        }
+
+        @Override
+        public void base(SectionBase found) {
+            base = Optional.of(found);
+            continued = found.last();
+            last = found.last();
+        }
+
+        @Override
+        public void history(EventPage page) {
+            if (group != null) {
+                endings.computeIfPresent(group.group(), (id, ending) -> ending.withHistory(page.lastIndex()));
+            }
         }
 
         @Override
@@ -129,6 +178,8 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
             prefix = new ManifestPrefix();
             chunkBytes = 0;
             last = found.after();
+            continued = found.after();
+            base = Optional.of(SectionBase.NONE).filter(any -> found.isFull());
             entryCount = 0;
             entryBytes = 0;
         }
@@ -147,7 +198,8 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         public void snapshot(SnapshotInfo info) {
             check(snapshot == null && entryCount == 0, "a snapshot record is misplaced");
             snapshot = info;
-            last = info.position();
+            base = base.map(known -> known.withSnapshot(info.position()));
+            last = base.map(SectionBase::last).orElse(info.position());
         }
 
         @Override
@@ -174,7 +226,18 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                     state == null || (chunkBytes == state.lengthBytes() && sum.getValue() == state.checksum()),
                     "the snapshot's length or checksum does not match");
             check(last.equals(end), "the last entries are missing");
-            endings.put(found.group(), new Ending(end, found.configuration()));
+            Ending earlier = endings.put(
+                    found.group(), new Ending(end, found.configuration(), base.map(known -> known.withLast(end))));
+            if (continued.equals(LogPosition.ZERO)) {
+                bases.remove(found.group());
+            } else if (earlier == null) {
+                bases.put(found.group(), continued);
+            } else {
+                check(
+                        earlier.last().equals(continued) && found.isFull(),
+                        "a section does not continue the previous one");
+            }
+            manifests.remove(found.group());
             Optional<SnapshotManifest> manifest = prefix.manifest().map(SnapshotManifest::ofBytes);
             manifest.ifPresent(owned -> manifests.put(found.group(), owned));
             TreeSet<String> voters = new TreeSet<>();
@@ -201,7 +264,8 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                     throw new IllegalArgumentException("an entry is missing in " + header.group() + ".");
                 }
                 groups.put(known.name(), known.extendedBy(batch));
-                endings.put(header.group(), new Ending(batch.last(), header.configuration()));
+                endings.computeIfPresent(
+                        header.group(), (id, ending) -> ending.extendedTo(batch.last(), header.configuration()));
             }
         }
 

@@ -8,14 +8,18 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
+import org.uitto.replicated.internal.events.PageOutline;
 
 /**
  * Writes a file in {@link BackupFormat}. The file has a temporary name until {@link #finish}, so that a partial backup
@@ -30,6 +34,10 @@ final class BackupWriter implements Closeable {
     private final PartialBackupFile file;
     private final FileChannel channel;
     private final GroupId historyName;
+    private final boolean isDurable;
+
+    /** The extent of each group in {@link #ends} before its tails, together with the base backups. */
+    private final Map<GroupId, BackupSummary.Ending> endings = new HashMap<>();
 
     /** The snapshots that own files, by the number of records up to their end. */
     private final NavigableMap<Long, SnapshotFileCopier.Owner> fileOwners = new ConcurrentSkipListMap<>();
@@ -51,7 +59,8 @@ final class BackupWriter implements Closeable {
         void poll() throws IOException;
     }
 
-    private BackupWriter(PartialBackupFile file, BackupLabel label) {
+    private BackupWriter(PartialBackupFile file, BackupLabel label, boolean isDurable) {
+        this.isDurable = isDurable;
         this.historyName = BackupFormat.historyName(label);
         this.file = file;
         this.channel = file.channel();
@@ -63,7 +72,12 @@ final class BackupWriter implements Closeable {
      * @throws UnusableBackupException if {@code target} exists or is being written
      */
     static BackupWriter create(Path target, BackupLabel label) throws IOException {
-        BackupWriter writer = new BackupWriter(PartialBackupFile.create(target), label);
+        return create(target, label, true);
+    }
+
+    /** @param isDurable false for a file that is only uploaded, and need not survive a crash */
+    static BackupWriter create(Path target, BackupLabel label, boolean isDurable) throws IOException {
+        BackupWriter writer = new BackupWriter(PartialBackupFile.create(target), label, isDurable);
         try {
             writer.channel.write(ByteBuffer.allocate(BackupFormat.HEADER_BYTES)
                     .put(BackupFormat.MAGIC)
@@ -95,6 +109,14 @@ final class BackupWriter implements Closeable {
         }
     }
 
+    /** Starts a section, and records its {@code base} unless that is {@link SectionBase#NONE}. */
+    void startGroup(GroupSectionHeader header, SectionBase base) throws IOException {
+        record(BackupFormat.GROUP, header.toBytes());
+        if (!base.equals(SectionBase.NONE)) {
+            record(BackupFormat.BASE, base.toBytes());
+        }
+    }
+
     /** Ends the current group, whose last entry is {@code last}. */
     void endGroup(LogPosition last) throws IOException {
         record(
@@ -107,8 +129,8 @@ final class BackupWriter implements Closeable {
         isInHistory = false;
     }
 
-    /** Appends a page to the event history of {@code group}, the group that has just ended. */
-    void history(GroupSectionHeader group, EventPage page) throws IOException {
+    /** Appends a page to the event history of {@code group}, whose section continues {@code base} and has just ended. */
+    void history(GroupSectionHeader group, EventPage page, SectionBase base) throws IOException {
         if (!isInHistory) {
             isInHistory = true;
             record(
@@ -116,7 +138,12 @@ final class BackupWriter implements Closeable {
                     new GroupSectionHeader(historyName, group.source(), group.after(), group.configuration())
                             .toBytes());
         }
-        record(BackupFormat.CHUNK, page.toBytes());
+        if (base.equals(SectionBase.NONE)) {
+            record(BackupFormat.CHUNK, page.toBytes());
+        } else {
+            record(BackupFormat.OUTLINE, PageOutline.of(page, base::hasEntry).toBytes());
+        }
+        endings.computeIfPresent(group.group(), (id, ending) -> ending.withHistory(page.lastIndex()));
     }
 
     /** Records that the snapshot that was just written owns files, which must be written before {@link #finish}. */
@@ -134,8 +161,24 @@ final class BackupWriter implements Closeable {
     }
 
     /** Records that the entries of the group with this header reach up to {@code last}. */
-    void setEnd(GroupSectionHeader header, LogPosition last) {
+    void setEnd(GroupSectionHeader header, LogPosition last, Optional<SectionBase> base) {
+        endings.put(header.group(), new BackupSummary.Ending(last, header.configuration(), base));
+        setEnd(header, last);
+    }
+
+    private void setEnd(GroupSectionHeader header, LogPosition last) {
         ends.put(header.group(), new GroupSectionHeader(header.group(), header.source(), last, header.configuration()));
+    }
+
+    GroupSectionHeader endOf(GroupId group) {
+        return Objects.requireNonNull(ends.get(group));
+    }
+
+    /** Returns the end of a group, for a further section. The group gets no tails until that has ended. */
+    BackupSummary.Ending reopen(GroupId group) {
+        GroupSectionHeader end = Objects.requireNonNull(ends.remove(group));
+        fileOwners.values().removeIf(owner -> owner.group().equals(group));
+        return Objects.requireNonNull(endings.get(group)).extendedTo(end.after(), end.configuration());
     }
 
     Map<GroupId, GroupSectionHeader> ends() {
@@ -179,10 +222,15 @@ final class BackupWriter implements Closeable {
                         .putInt(groups)
                         .put(names)
                         .array());
-        channel.force(true);
+        if (isDurable) {
+            channel.force(true);
+        }
         BackupSummary.Contents contents =
                 BackupSummary.contentsOf(file.path(), Channels.newInputStream(channel.position(0)));
         file.rename();
+        if (isDurable) {
+            file.syncFolder();
+        }
         return contents;
     }
 

@@ -16,7 +16,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.BackupHost;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.BackupStatusMessage;
+import org.uitto.backup.internal.ObjectStore;
 import org.uitto.concurrent.internal.StageResults;
+import org.uitto.platform.Platform;
 
 /** Creates backups of a running cluster, from any actor system that can reach it. Thread-safe. */
 public final class Backups {
@@ -44,13 +46,20 @@ public final class Backups {
     @InternalApi
     public void startContinuous(BackupHost host) {
         BackupSettings.of(system.settings().config())
-                .ifPresent(settings -> new BackupAgent(
+                .ifPresent(settings -> BackupAgent.start(
+                        new BackupSetup(
                                 system,
+                                new InterruptiblePlatform(Platform.of(system)),
                                 cluster,
                                 host,
                                 settings,
-                                () -> reports(cluster.contacts(), RestorePointWriter.REQUEST_TIMEOUT))
-                        .start());
+                                ObjectStore.open(
+                                        settings.location(), system.settings().config())),
+                        () -> reports(cluster.contacts(), RestorePointWriter.REQUEST_TIMEOUT)));
+    }
+
+    BackupCluster cluster() {
+        return cluster;
     }
 
     /**

@@ -1,29 +1,44 @@
 package org.uitto.backup;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.uitto.log.GroupId;
+import org.uitto.log.LogPosition;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
-/** The snapshot files that a chain of backups contains, and those that a restore needs. Not thread-safe. */
+/** The snapshot files that a chain of backups contains, and what a restore still needs from earlier backups. Not thread-safe. */
 final class ChainFiles {
-    private final List<BackupSummary.Contents> backups = new ArrayList<>();
+    private Optional<BackupSummary.Contents> newest = Optional.empty();
+    private Map<GroupId, LogPosition> neededEnds = Map.of();
     private final Set<GroupId> withFullSection = new HashSet<>();
     private final Set<GroupFile> contained = new HashSet<>();
     private final Set<GroupFile> needed = new HashSet<>();
     private final Map<GroupId, String> sources = new HashMap<>();
 
-    /** Verifies and adds the next backup, from the newest to the oldest. */
-    BackupSummary read(Path file) throws IOException {
-        BackupSummary.Contents backup = BackupSummary.contentsOf(file);
-        backups.add(backup);
+    /** Adds the next backup, from the newest to the oldest. Fails if the later ones do not continue it. */
+    void prepend(Path file, BackupSummary.Contents backup) throws UnusableBackupException {
+        for (Map.Entry<GroupId, LogPosition> end : neededEnds.entrySet()) {
+            LogPosition found = backup.endingOf(end.getKey())
+                    .orElseThrow(() -> new UnusableBackupException(file + " does not contain " + end.getKey()
+                            + ", although a later incremental backup depends on it."))
+                    .last();
+            if (!found.equals(end.getValue())) {
+                throw new UnusableBackupException(file + " ends with entry " + found + " of " + end.getKey()
+                        + ", but the next backup starts after " + end.getValue() + ".");
+            }
+        }
+        Map<GroupId, LogPosition> bases = new TreeMap<>(backup.bases());
+        if (newest.isEmpty()) {
+            newest = Optional.of(backup);
+        } else {
+            bases.keySet().retainAll(neededEnds.keySet());
+        }
+        neededEnds = bases;
         contained.addAll(backup.files());
         for (GroupBackup section : backup.summary().groups()) {
             GroupId group = new GroupId(section.name());
@@ -35,7 +50,6 @@ final class ChainFiles {
                 manifest.files().forEach(owned -> needed.add(new GroupFile(group, owned)));
             }
         }
-        return backup.summary();
     }
 
     /** Adds a backup that is newer than all others, for the next incremental one. */
@@ -47,11 +61,11 @@ final class ChainFiles {
     }
 
     BackupSummary.Contents newest() {
-        return backups.get(0);
+        return newest.orElseThrow();
     }
 
     boolean isComplete() {
-        return contained.containsAll(needed);
+        return neededEnds.isEmpty() && contained.containsAll(needed);
     }
 
     boolean contains(GroupFile file) {

@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,6 +38,11 @@ final class ConsistentCut {
         Object copy() throws IOException;
     }
 
+    /** Writes a further section of a group whose next entries are compacted. */
+    interface SnapshotCopier {
+        void copy(GroupId group) throws IOException;
+    }
+
     /** The time in which the commit indexes of a cut were read. */
     record Span(long startNanos, long durationNanos) {}
 
@@ -49,6 +53,10 @@ final class ConsistentCut {
     private final Duration timeout;
     private final Set<String> unresponsive;
     private final Set<GroupId> senders = new ConcurrentSkipListSet<>();
+
+    /** The groups that need a new snapshot before the cut. */
+    private final Set<GroupId> compacted = new TreeSet<>();
+
     private boolean hasAskedForSenders;
     private long followAtNanos;
 
@@ -96,18 +104,24 @@ final class ConsistentCut {
         followAtNanos = nowNanos + Math.max(FOLLOW_INTERVAL_NANOS, nowNanos - startNanos);
     }
 
-    /** Waits until {@code dueNanos}, and meanwhile copies the new entries of the {@code busy} groups before they are compacted. */
-    void followUntil(long dueNanos, Set<String> busy, BackupWriter.TailSource check) throws IOException {
-        while (dueNanos - platform.nanoTime() > FOLLOW_INTERVAL_NANOS) {
-            check.poll();
-            platform.sleep(Duration.ofNanos(FOLLOW_INTERVAL_NANOS));
+    /**
+     * Waits until the previous point is uploaded and this one is due. Meanwhile copies new entries before they are compacted: during the upload those
+     * of all groups, and then those of the busy ones.
+     */
+    void followUntilDue(PointPlan plan) throws IOException {
+        long pauseNanos = FOLLOW_INTERVAL_NANOS;
+        while (plan.isUploading().getAsBoolean() || plan.dueNanos() - platform.nanoTime() > pauseNanos) {
+            platform.sleep(Duration.ofNanos(pauseNanos));
+            plan.check().poll();
+            long startNanos = platform.nanoTime();
             for (GroupId group : writer.ends().keySet()) {
-                if (busy.contains(group.value())) {
+                if (plan.isUploading().getAsBoolean() || plan.busy().contains(group.value())) {
                     extend(group, Long.MAX_VALUE);
                 }
             }
+            pauseNanos = Math.max(FOLLOW_INTERVAL_NANOS, plan.busy().isEmpty() ? platform.nanoTime() - startNanos : 0);
         }
-        platform.sleep(Duration.ofNanos(dueNanos - platform.nanoTime()));
+        platform.sleep(Duration.ofNanos(plan.dueNanos() - platform.nanoTime()));
     }
 
     Span span() {
@@ -115,7 +129,7 @@ final class ConsistentCut {
     }
 
     /** Extends all groups to the cut, unless it is not required and none has ever sent a message. */
-    void complete(NewGroups newGroups) throws IOException {
+    void complete(NewGroups newGroups, SnapshotCopier snapshots) throws IOException {
         Object groups = null;
         String problem = "";
         for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
@@ -127,17 +141,27 @@ final class ConsistentCut {
                 }
                 Object before = groups == null ? newGroups.copy() : groups;
                 Set<GroupId> paused = currentSenders();
+                for (GroupId group : List.copyOf(compacted)) {
+                    compacted.remove(group);
+                    if (writer.ends().containsKey(group)) {
+                        snapshots.copy(group);
+                    }
+                }
                 Optional<Map<GroupId, Long>> indexes = readIndexes(paused, PAUSE_STEP.multipliedBy(attempt));
                 extend(indexes.orElse(Map.of()));
                 groups = newGroups.copy();
                 if (indexes.isPresent()
+                        && compacted.isEmpty()
                         && groups.equals(before)
                         && currentSenders().equals(paused)) {
                     return;
                 }
-                problem = "a leader has changed or was slow, or a group was added";
+                problem = compacted.isEmpty()
+                        ? "a leader has changed or was slow, or a group was added"
+                        : "the logs of " + compacted + " were compacted too early (uitto.snapshot.retained-log-bytes)";
             } catch (CompletionException e) {
                 problem = String.valueOf(e.getCause());
+                groups = null; // A group may have stopped.
             }
             platform.sleep(RETRY_DELAY.multipliedBy(attempt));
         }
@@ -202,7 +226,11 @@ final class ConsistentCut {
 
     private void extend(GroupId group, long lastIndex) throws IOException {
         SnapshotAndLogCopier copier = new SnapshotAndLogCopier(platform, cluster, group, timeout, unresponsive);
-        copier.extend(writer, Objects.requireNonNull(writer.ends().get(group)), lastIndex);
+        if (!compacted.contains(group)
+                && writer.endOf(group).after().index() != lastIndex
+                && !copier.extend(writer, writer.endOf(group), lastIndex)) {
+            compacted.add(group);
+        }
         unresponsive.addAll(copier.silent);
     }
 }

@@ -30,16 +30,16 @@ final class EventHistoryCopier {
         this.sources = new ArrayList<>(sources);
     }
 
-    /** Copies all events that any replica has up to {@code lastIndex}, inclusive. */
-    void copy(long lastIndex, Target target) throws IOException {
-        long next = 1;
+    /** Copies all events that any replica has from {@code firstIndex} to {@code lastIndex}, inclusive. */
+    void copy(long firstIndex, long lastIndex, Target target) throws IOException {
+        long next = firstIndex;
         while (next <= lastIndex) {
             Optional<EventPage> oldest = oldestFrom(next).filter(page -> page.firstIndex() <= lastIndex);
             if (oldest.isEmpty()) {
                 return;
             }
             EventPage page = oldest.get().upTo(lastIndex);
-            target.add(page.from(Math.max(next, page.firstIndex())));
+            target.add(page.withoutBefore(next));
             next = page.lastIndex() + 1;
         }
     }

@@ -114,11 +114,15 @@ final class PartialBackupFile implements Closeable {
         return channel;
     }
 
-    /** Gives the file its final name, durably. */
+    /** Gives the file its final name. */
     void rename() throws IOException {
         requireAbsent(target);
         Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
         renamed = true;
+    }
+
+    /** Makes the final name durable. */
+    void syncFolder() throws IOException {
         try (FileChannel folder = FileChannel.open(target.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
             folder.force(true);
         }

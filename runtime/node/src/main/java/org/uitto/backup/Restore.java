@@ -4,30 +4,28 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.Nullable;
-import org.uitto.history.EventPage;
-import org.uitto.log.EntryBatch;
+import org.uitto.backup.internal.BackupSettings;
 import org.uitto.log.GroupId;
-import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
-import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.DataAtRest;
 import org.uitto.platform.Platform;
 import org.uitto.settings.DatabaseSettings;
@@ -58,6 +56,7 @@ public final class Restore {
         this.backup = backup;
         this.choice = choice;
         choice.requireFirstGroups(backup.summaries().get(backup.summaries().size() - 1));
+        choice.requireComplete(backup);
         SortedMap<NodeId, Member> members = members(node.getObject("uitto.members"));
         String name = node.getString("uitto.node");
         if (name.isEmpty() || members.isEmpty()) {
@@ -127,7 +126,14 @@ public final class Restore {
         Config onePart =
                 ConfigFactory.parseString("uitto.snapshot.part-bytes = 64 MiB").withFallback(node);
         Set<String> all = node.getObject("uitto.members").keySet();
-        new Restore(onePart, backup, new RestoreChoice(Map.of(RestoreChoice.ALL, all), OptionalInt.empty()))
+        new Restore(
+                        onePart,
+                        backup,
+                        new RestoreChoice(
+                                Map.of(RestoreChoice.ALL, all),
+                                OptionalInt.empty(),
+                                false,
+                                node.getBoolean(BackupSettings.RESTORE_PARTIAL)))
                 .write(system, files);
     }
 
@@ -165,19 +171,27 @@ public final class Restore {
     }
 
     private void write(ActorSystem<?> system, Supplier<StoreFiles> files) throws IOException {
-        RestoringVisitor visitor = new RestoringVisitor(system);
+        Set<GroupId> groups = membersByActor.keySet().stream()
+                .filter(this::isRestoredHere)
+                .map(GroupId::new)
+                .collect(Collectors.toCollection(TreeSet::new));
         try {
-            Map<String, Integer> fullBackupIndexes = new HashMap<>(backup.fullBackupIndexes());
-            fullBackupIndexes.keySet().removeIf(actor -> !isRestoredHere(actor));
-            for (String actor : fullBackupIndexes.keySet()) {
-                requireNoData(system, new GroupId(actor));
+            for (GroupId group : groups) {
+                requireNoData(system, group);
             }
-            for (int fileIndex = 0; fileIndex < backup.files().size(); fileIndex++) {
-                visitor.begin(fullBackupIndexes, fileIndex);
-                BackupReader.read(backup.files().get(fileIndex), visitor);
+            ChainIndex index = new ChainIndex(groups);
+            for (Path file : backup.files()) {
+                index.add(file);
             }
-            if (!visitor.manifests.isEmpty()) {
-                new SnapshotFileRestore(files.get()).restore(backup, self, visitor.manifests);
+            Map<GroupId, SnapshotManifest> manifests = new TreeMap<>();
+            for (GroupId group : groups) {
+                IndexedGroup found = index.find(group)
+                        .orElseThrow(() -> new UnusableBackupException(
+                                "The backups " + backup.files() + " lack the base of " + group + "."));
+                writeGroup(system, found).ifPresent(manifest -> manifests.put(group, manifest));
+            }
+            if (!manifests.isEmpty()) {
+                new SnapshotFileRestore(files.get()).restore(index, self, manifests);
             }
         } catch (IllegalStateException | CompletionException | StoreException | ConfigurationException e) {
             throw new UnusableBackupException("Cannot write the data of node " + self + ": " + e.getMessage(), e);
@@ -210,108 +224,26 @@ public final class Restore {
                 .withFallback(ConfigFactory.defaultReference());
     }
 
-    /** Restores the required groups from each file of the chain. */
-    private final class RestoringVisitor implements BackupReader.Visitor {
-        private final ActorSystem<?> system;
-        private final Map<GroupId, RestoreWriter> writers = new HashMap<>();
-        private final Map<GroupId, SnapshotManifest> manifests = new TreeMap<>();
-        private Map<String, Integer> fullBackupIndexes = Collections.emptyMap();
-        private int fileIndex;
-        private @Nullable GroupId group;
-        private @Nullable RestoreWriter writer;
-        private @Nullable HistoryRestore history;
-
-        RestoringVisitor(ActorSystem<?> system) {
-            this.system = system;
+    /** Returns the files that the group's snapshot owns, which have yet to be written. */
+    private Optional<SnapshotManifest> writeGroup(ActorSystem<?> system, IndexedGroup group) throws IOException {
+        GroupId id = group.header().group();
+        Platform platform = Platform.of(system);
+        RestoreWriter writer = new RestoreWriter(
+                DataAtRest.open(system, id, self, platform::randomLong, DISK_TIMEOUT),
+                self,
+                Objects.requireNonNull(membersByActor.get(id.value())),
+                (int) Math.min(1 << 30, node.getBytes("uitto.snapshot.part-bytes")),
+                platform);
+        writer.addFormerConfiguration(group.configurations().get(0));
+        group.snapshot().ifPresent(writer::snapshot);
+        group.readSnapshot(writer::chunk);
+        writer.endOfSnapshot();
+        group.configurations().forEach(writer::addFormerConfiguration);
+        group.readEntries(writer::entries);
+        if (group.hasHistory()) {
+            group.readHistory(new HistoryRestore(system, id, self, DISK_TIMEOUT)::add);
         }
-
-        void begin(Map<String, Integer> indexes, int fileNumber) {
-            fullBackupIndexes = indexes;
-            fileIndex = fileNumber;
-        }
-
-        @Override
-        public void group(GroupSectionHeader label) throws UnusableBackupException {
-            Integer begin = fullBackupIndexes.get(label.group().value());
-            group = label.group();
-            history = null;
-            writer = begin == null || begin > fileIndex ? null : writers.get(label.group());
-            if (begin != null && begin == fileIndex) {
-                DataAtRest data =
-                        DataAtRest.open(system, label.group(), self, Platform.of(system)::randomLong, DISK_TIMEOUT);
-                writer = new RestoreWriter(
-                        data,
-                        self,
-                        Objects.requireNonNull(membersByActor.get(label.group().value())),
-                        (int) Math.min(1 << 30, node.getBytes("uitto.snapshot.part-bytes")),
-                        Platform.of(system));
-                writers.put(label.group(), writer);
-            }
-            if (writer != null) {
-                writer.addFormerConfiguration(label.configuration());
-            }
-        }
-
-        @Override
-        public void snapshot(SnapshotInfo info) {
-            if (writer != null) {
-                writer.snapshot(info);
-            }
-        }
-
-        @Override
-        public void entries(List<EntryBatch> batches) {
-            if (writer != null) {
-                writer.entries(batches);
-            }
-        }
-
-        @Override
-        public void chunk(byte[] bytes) {
-            if (writer != null) {
-                writer.chunk(bytes);
-            }
-        }
-
-        @Override
-        public void history(EventPage page) {
-            if (writer != null && group != null) {
-                if (history == null) {
-                    history = new HistoryRestore(system, group, self, DISK_TIMEOUT);
-                }
-                history.add(page);
-            }
-        }
-
-        @Override
-        public void endOfGroup(LogPosition last) {
-            if (writer != null && group != null) {
-                writer.endOfFile();
-                finishIfComplete(group, writer, last);
-            }
-        }
-
-        @Override
-        public void tail(GroupSectionHeader header, List<EntryBatch> batches) {
-            RestoreWriter earlier = writers.get(header.group());
-            if (earlier != null && !batches.isEmpty()) {
-                earlier.addFormerConfiguration(header.configuration());
-                earlier.entries(batches);
-                earlier.endOfFile();
-                finishIfComplete(
-                        header.group(), earlier, batches.get(batches.size() - 1).last());
-            }
-        }
-
-        private void finishIfComplete(GroupId id, RestoreWriter written, LogPosition last) {
-            if (fileIndex == backup.files().size() - 1
-                    && backup.newest().stream()
-                            .anyMatch(newest -> newest.name().equals(id.value())
-                                    && newest.last().equals(last))) {
-                written.finish(choice.skipped());
-                writers.remove(id);
-                written.manifest().ifPresent(manifest -> manifests.put(id, manifest));
-            }
-        }
+        writer.finish(choice.skipped());
+        return writer.manifest();
     }
 }

@@ -1,6 +1,7 @@
 package org.uitto.backup;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -9,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
@@ -22,8 +24,11 @@ import org.uitto.log.NodeId;
  *     cluster has used since, so that offsets that do not identify their history are recognized as lost. If empty, as
  *     many as the backup has, but at least 10,000 and at most 1,000,000
  * @param allowsMissingFirstGroup whether to restore a partial backup that has some groups of an entity type, but not its first
+ * @param allowsPartial whether to restore a backup that could not copy all groups. Such a group gets its last copy, or else starts empty.
+ *     {@code allowsMissingFirstGroup} implies it
  */
-public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped, boolean allowsMissingFirstGroup) {
+public record RestoreChoice(
+        Map<String, Set<String>> members, OptionalInt skipped, boolean allowsMissingFirstGroup, boolean allowsPartial) {
     /** The key that matches all actors that are not listed. */
     public static final String ALL = "all";
 
@@ -32,11 +37,46 @@ public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skippe
 
     public RestoreChoice {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
+        allowsPartial |= allowsMissingFirstGroup;
     }
 
-    /** Creates options that do not allow a missing first group. */
+    /** Creates options that allow either every partial backup or none. */
+    public RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped, boolean allowsMissingFirstGroup) {
+        this(members, skipped, allowsMissingFirstGroup, false);
+    }
+
+    /** Creates options that require a complete backup. */
     public RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped) {
         this(members, skipped, false);
+    }
+
+    void requireComplete(BackupChain backup) throws UnusableBackupException {
+        if (allowsPartial || backup.missing().isEmpty()) {
+            return;
+        }
+        List<String> outdated = backup.newest().stream()
+                .map(GroupBackup::name)
+                .filter(backup.missing()::contains)
+                .toList();
+        List<String> absent = backup.missing().stream()
+                .filter(name -> !outdated.contains(name))
+                .toList();
+        String alternative = "an earlier backup";
+        for (int at = 0; at < backup.files().size(); at++) {
+            String name = String.valueOf(backup.files().get(at).getFileName());
+            if (backup.summaries().get(at).missing().isEmpty()) {
+                alternative = RestorePoint.parse(name)
+                        .map(point -> "the last complete point, " + point.time())
+                        .orElse(name);
+            }
+        }
+        throw new UnusableBackupException("The backup is partial."
+                + (outdated.isEmpty()
+                        ? ""
+                        : " Of " + outdated + " it has only an earlier copy, which may lack the last writes.")
+                + (absent.isEmpty() ? "" : " It lacks " + absent + ", which would start empty.")
+                + " Accept this with --allow-partial or " + BackupSettings.RESTORE_PARTIAL + " = on, or restore "
+                + alternative + ".");
     }
 
     /** Only the first group of a type records its splits. An empty one would serve the entities of the others as empty. */
@@ -44,7 +84,9 @@ public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skippe
         for (GroupBackup group : backup.groups()) {
             Optional<String> first = SliceOwners.typeOf(group.name())
                     .map(SliceOwners::firstGroupOf)
-                    .filter(backup.missing()::contains);
+                    .filter(backup.missing()::contains)
+                    .filter(name -> backup.groups().stream()
+                            .noneMatch(copy -> copy.name().equals(name)));
             if (first.isPresent() && !allowsMissingFirstGroup) {
                 throw new UnusableBackupException(
                         "The backup is partial: it has " + group.name() + ", but not " + first.get()
@@ -57,7 +99,9 @@ public record RestoreChoice(Map<String, Set<String>> members, OptionalInt skippe
     Map<String, SortedMap<NodeId, Member>> membersIn(BackupChain backup, SortedMap<NodeId, Member> nodes)
             throws UnusableBackupException {
         SortedSet<String> former = new TreeSet<>();
-        backup.newest().forEach(group -> former.addAll(group.voters()));
+        backup.newest().stream()
+                .filter(group -> !backup.missing().contains(group.name()))
+                .forEach(group -> former.addAll(group.voters()));
         Map<String, SortedMap<NodeId, Member>> found = new TreeMap<>();
         for (GroupBackup group : backup.newest()) {
             Set<String> requested = members.getOrDefault(group.name(), members.getOrDefault(ALL, Set.of()));

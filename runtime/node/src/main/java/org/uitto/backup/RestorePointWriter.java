@@ -3,7 +3,6 @@ package org.uitto.backup;
 import static org.uitto.backup.internal.BackupSettings.OWNER;
 
 import com.typesafe.config.Config;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,9 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -26,178 +26,288 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.backup.BackupSummary.Contents;
+import org.uitto.backup.PointPlan.Kind;
 import org.uitto.backup.internal.BackupHost;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
-import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
 import org.uitto.platform.Platform;
 
 /**
- * Adds restore points to a location, and deletes the expired ones. Each point names its base, and no object is ever replaced, so two writers
- * that both believe that they hold the lease only create redundant points. Blocks its thread.
+ * Adds restore points to a location. Each point names its base, and no object is ever replaced, so two writers that both believe that they hold
+ * the lease only create redundant points. Blocks its thread.
  */
-final class RestorePointWriter implements Closeable {
+final class RestorePointWriter {
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Increments that are smaller in total do not justify a full backup. */
-    private static final long MIN_CHAIN_BYTES = 64 << 20;
+    /** Saving less does not justify a full backup. */
+    private static final long MIN_REPLACEABLE_BYTES = 64 << 20;
 
+    /** If an upload takes longer, the next point starts to follow the logs. */
+    private static final Duration QUICK_UPLOAD = Duration.ofMillis(500);
+
+    /**
+     * The end of a chain.
+     *
+     * @param contents empty if the point is unreadable
+     * @param files the snapshot files in the chain's stored objects
+     * @param snapshotsSequence the latest point that has the snapshots of all groups; 0 if unknown
+     * @param replaceableBytes the part of this node's increments that a new full backup would not contain
+     */
+    private record Head(
+            RestorePoint point,
+            Optional<Contents> contents,
+            ChainFiles files,
+            long snapshotsSequence,
+            long replaceableBytes) {}
+
+    private final BackupSetup setup;
     private final ActorSystem<?> system;
     private final Platform platform;
-    private final BackupCluster cluster;
     private final BackupHost host;
     private final BackupSettings settings;
-    private final BackupLocation location;
     private final ObjectStore store;
+    private final ProgressWatch progress;
+    private final PointReader reader;
+    private final PointUploader uploader;
+    private final Runnable onStored;
     private final Path file;
+    private final Path uploadedFile;
     private final long reserveBytes;
     private final long busyBytes;
 
-    /** The newest point, and its contents unless it is unreadable. */
-    private volatile Optional<RestorePoint> newest = Optional.empty();
+    private volatile Optional<Head> stored = Optional.empty();
+    private Optional<Head> uploading = Optional.empty();
 
-    private volatile Optional<Contents> base = Optional.empty();
-    private ChainFiles files = new ChainFiles();
+    /** The points of the last listing by name, so that each name is parsed once. */
+    private final Map<String, Optional<RestorePoint>> parsed = new HashMap<>();
 
     /** The time of the latest full backup that was started. */
     private volatile Optional<Instant> fullTime = Optional.empty();
 
-    /** The latest point, other than a full backup, that has a snapshot of every group. */
-    private long snapshotsSequence;
-
     /** The groups whose logs may be compacted within one interval. */
     private Set<String> busy = Set.of();
 
-    private final Map<String, Long> absentSinceNanos = new HashMap<>();
-    private Instant nextExpiry = Instant.MIN;
+    /** Whether the last listing has shown that the location is this cluster's. */
+    private boolean ownsLocation;
 
-    RestorePointWriter(
-            ActorSystem<?> system, Platform platform, BackupCluster cluster, BackupHost host, BackupSettings settings) {
-        Config config = system.settings().config();
-        this.system = system;
-        this.platform = platform;
-        this.cluster = cluster;
-        this.host = host;
-        this.settings = settings;
-        this.location = BackupLocation.open(settings.location(), config);
-        this.store = location.store();
+    /** @param onStored runs when a point is found to be uploaded */
+    RestorePointWriter(BackupSetup setup, ProgressWatch progress, PointUploader uploader, Runnable onStored) {
+        Config config = setup.system().settings().config();
+        this.setup = setup;
+        this.system = setup.system();
+        this.platform = setup.platform();
+        this.host = setup.host();
+        this.settings = setup.settings();
+        this.store = setup.store();
+        this.progress = progress;
+        this.reader = setup.reader(progress);
+        this.uploader = uploader;
+        this.onStored = onStored;
         this.file = BackupSettings.workDirectory(config).resolve("upload-" + host.node() + ".uitto");
+        this.uploadedFile = Path.of(file + ".uploading");
         this.reserveBytes = BackupSettings.reserveBytes(config);
         this.busyBytes = config.getBytes("uitto.snapshot.retained-log-bytes") / 4;
     }
 
     Optional<RestorePoint> newest() {
-        return newest;
+        return stored.map(Head::point);
     }
 
     Optional<Instant> fullTime() {
         return fullTime;
     }
 
-    /** Returns the groups that the newest point omits. */
+    /** Returns the groups that the newest point could not copy. */
     List<String> omitted() {
-        return base.map(contents -> contents.summary().missing()).orElse(List.of());
+        return stored.flatMap(Head::contents)
+                .map(contents -> contents.summary().missing())
+                .orElse(List.of());
     }
 
     /** Returns whether {@link #write} should be called before the next point is due, to copy entries before they are compacted. */
-    boolean hasBusyGroups() {
-        return !busy.isEmpty();
+    boolean followsLogs() {
+        return !busy.isEmpty() || uploading.isPresent();
+    }
+
+    boolean ownsLocation() {
+        return ownsLocation;
     }
 
     /** Forgets what another node may change. */
     void onLeaseLost() {
         fullTime = Optional.empty();
-        nextExpiry = Instant.MIN;
         busy = Set.of();
-        absentSinceNanos.clear();
+        ownsLocation = false;
     }
 
-    /** Deletes the local file of an interrupted backup. */
+    /** Deletes the local files of an interrupted backup. */
     void deleteLocalFiles() throws IOException {
         Files.deleteIfExists(file);
         Files.deleteIfExists(Path.of(file + ".part"));
+        if (uploading.isEmpty()) {
+            Files.deleteIfExists(uploadedFile);
+        }
+    }
+
+    /** Waits for up to {@code timeout}, and returns whether no upload is in progress. Throws if one has failed. */
+    boolean awaitUpload(Duration timeout) throws IOException {
+        try {
+            if (uploading.isPresent() && uploader.await(timeout)) {
+                uploading.get().contents().ifPresent(uploading.get().files()::append);
+                stored = uploading;
+                uploading = Optional.empty();
+                onStored.run();
+            }
+            return uploading.isEmpty();
+        } catch (IOException e) {
+            uploading = Optional.empty();
+            throw e;
+        }
+    }
+
+    private Optional<Head> head() {
+        return uploading.or(() -> stored);
     }
 
     /**
-     * Adds one point, whose cut is not before {@code dueNanos}.
+     * Copies one point, whose cut is not before {@code dueNanos}, and starts to upload it.
      *
      * @param isWanted becomes false if this node should stop
      * @param onCopied receives the time that the cluster has spent on the backup since it was due
+     * @return the monotonic time of the cut
      */
-    RestorePoint write(GroupIdentity identity, long dueNanos, BooleanSupplier isWanted, LongConsumer onCopied)
+    long write(GroupIdentity identity, long dueNanos, BooleanSupplier isWanted, LongConsumer onCopied)
             throws IOException {
         Path folder = Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        try {
-            deleteLocalFiles();
-            List<RestorePoint> chain = currentChain(identity);
-            Instant due = host.now().plusNanos(Math.max(0, dueNanos - platform.nanoTime()));
-            boolean isFull = chain.isEmpty()
-                    || due.isAfter(chain.get(0).time().plus(settings.fullInterval()))
-                    || due.isBefore(chain.get(0).time())
-                    || bytesAfter(chain, 0) > Math.max(chain.get(0).bytes(), MIN_CHAIN_BYTES);
-            // A restored node has all entries since the last snapshots on its heap.
-            boolean hasSnapshots = isFull
-                    || bytesAfter(chain, snapshotsSequence)
-                            > Runtime.getRuntime().maxMemory() / 8;
-            fullTime = Optional.of(isFull ? due : chain.get(0).time());
-            ChainFiles known = isFull ? new ChainFiles() : files;
-            BackupJob.Continuation plan = new BackupJob.Continuation(
-                    newest.map(point -> new BackupLabel.Before(
-                            base.map(contents -> contents.summary().label().id())
-                                    .orElse(1L),
-                            point.name())),
-                    base,
-                    !hasSnapshots,
-                    dueNanos,
-                    busy,
-                    this::isOmitted,
-                    () -> {
-                        if (!isWanted.getAsBoolean()) {
-                            throw new InterruptedIOException("This node has lost the lease for backups.");
-                        }
-                        BackupSettings.requireFree(folder, reserveBytes);
-                    });
-            BackupJob.Result result;
-            try {
-                Backups.Wanted request = new Backups.Wanted(List.of(), file, Optional.empty(), REQUEST_TIMEOUT);
-                long startNanos = Math.max(0, platform.nanoTime() - dueNanos) + dueNanos;
-                result = new BackupJob(system, platform, cluster, request, known).run(plan);
-                onCopied.accept(platform.nanoTime() - startNanos);
-            } catch (CompletionException e) {
-                throw new IOException("The cluster did not reply: " + e.getCause(), e);
+        AtomicLong startNanos = new AtomicLong(Math.max(0, platform.nanoTime() - dueNanos) + dueNanos);
+        BackupWriter.TailSource check = () -> {
+            progress.advance();
+            if (!awaitUpload(Duration.ZERO)) {
+                startNanos.set(Math.max(0, platform.nanoTime() - dueNanos) + dueNanos);
             }
-            RestorePoint point = pointOf(result, isFull);
-            store.create(point.name(), file);
-            known.append(result.contents());
-            files = known;
-            base = Optional.of(result.contents());
-            newest = Optional.of(point);
-            snapshotsSequence = hasSnapshots ? point.sequence() : snapshotsSequence;
-            busy = result.contents().summary().groups().stream()
-                    .filter(group -> group.entryBytes() > busyBytes
-                            || (group.after().isEmpty() && (!hasSnapshots || busy.contains(group.name()))))
-                    .map(GroupBackup::name)
-                    .collect(Collectors.toSet());
-            return point;
+            if (!isWanted.getAsBoolean()) {
+                throw new InterruptedIOException("This node has lost the lease for backups.");
+            }
+            BackupSettings.requireFree(folder, reserveBytes);
+        };
+        try {
+            List<RestorePoint> chain = currentChain(identity);
+            PointPlan plan = plan(chain, dueNanos, check);
+            Optional<Head> base = head().filter(any -> plan.kind() != Kind.FULL);
+            while (base.isEmpty() && !awaitUpload(QUICK_UPLOAD)) {
+                check.poll(); // The work directory need not hold two full backups.
+            }
+            ChainFiles files = base.map(Head::files).orElseGet(ChainFiles::new);
+            Backups.Wanted request = new Backups.Wanted(List.of(), file, Optional.empty(), REQUEST_TIMEOUT);
+            BackupJob.Result result = new BackupJob(
+                            system, platform, setup.cluster(), request, files, Optional.of(plan))
+                    .run(new LastCopyWriter(reader, system.log()));
+            onCopied.accept(platform.nanoTime() - startNanos.get());
+            RestorePoint point = pointOf(result, base.isEmpty());
+            note(result, plan.kind());
+            uploader.start(
+                    Files.move(file, uploadedFile),
+                    base.isEmpty()
+                            ? List.of(point)
+                            : Stream.concat(chain.stream(), Stream.of(point)).toList());
+            uploading = Optional.of(new Head(
+                    point,
+                    Optional.of(result.contents()),
+                    files,
+                    plan.kind() == Kind.ENTRIES ? base.orElseThrow().snapshotsSequence() : point.sequence(),
+                    base.map(head -> head.replaceableBytes() + point.bytes() - lastingBytes(result.contents()))
+                            .orElse(0L)));
+            awaitUpload(QUICK_UPLOAD);
+            return result.cut().startNanos();
+        } catch (CompletionException e) {
+            throw new IOException("The cluster did not reply: " + e.getCause(), e);
         } finally {
             deleteLocalFiles();
         }
     }
 
+    private PointPlan plan(List<RestorePoint> chain, long dueNanos, BackupWriter.TailSource check) {
+        Instant due = host.now().plusNanos(Math.max(0, dueNanos - platform.nanoTime()));
+        Kind kind = chain.isEmpty() ? Kind.FULL : kindAfter(chain, head().orElseThrow(), due);
+        fullTime = Optional.of(kind == Kind.FULL ? due : chain.get(0).time());
+        return new PointPlan(
+                head().map(head -> new BackupLabel.Before(
+                        head.contents()
+                                .map(contents -> contents.summary().label().id())
+                                .orElse(1L),
+                        head.point().name())),
+                head().flatMap(Head::contents),
+                kind,
+                dueNanos,
+                busy,
+                () -> uploading.isPresent(),
+                check);
+    }
+
+    private Kind kindAfter(List<RestorePoint> chain, Head head, Instant due) {
+        RestorePoint full = chain.get(0);
+        long lastingBytes = full.bytes() + bytesAfter(chain, 0) - head.replaceableBytes();
+        if (due.isAfter(full.time().plus(settings.fullInterval()))
+                || due.isBefore(full.time())
+                || head.replaceableBytes() > Math.max(lastingBytes, MIN_REPLACEABLE_BYTES)) {
+            return Kind.FULL;
+        }
+        // A restored node has all entries since the last snapshots on its heap.
+        return bytesAfter(chain, head.snapshotsSequence())
+                        > Runtime.getRuntime().maxMemory() / 8
+                ? Kind.WITH_SNAPSHOTS
+                : Kind.ENTRIES;
+    }
+
+    /** Estimates the part of an increment that a full backup would repeat: kept events, and the entries of groups without a snapshot. */
+    private static long lastingBytes(Contents increment) {
+        return increment.outlineBytes()
+                + increment.summary().groups().stream()
+                        .filter(group -> increment
+                                .endingOf(new GroupId(group.name()))
+                                .flatMap(BackupSummary.Ending::base)
+                                .filter(base -> base.historyIndex() > 0 || base.snapshotIndex() == 0)
+                                .isPresent())
+                        .mapToLong(GroupBackup::entryBytes)
+                        .sum();
+    }
+
+    /** Logs the groups that have become unavailable, and finds the busy ones. */
+    private void note(BackupJob.Result result, Kind kind) {
+        result.failed().forEach((group, reason) -> {
+            if (!omitted().contains(group)) {
+                system.log()
+                        .warn(
+                                "Restore points are partial, because {} cannot be copied. {} See UittoBackupPartial in docs/operate/runbook.md.",
+                                group,
+                                reason);
+            }
+        });
+        busy = result.contents().summary().groups().stream()
+                .filter(group -> !result.failed().containsKey(group.name()))
+                .filter(group -> group.entryBytes() > busyBytes
+                        || (group.after().isEmpty() && (kind == Kind.ENTRIES || busy.contains(group.name()))))
+                .map(GroupBackup::name)
+                .collect(Collectors.toSet());
+    }
+
     /** Rounds outwards, so that the cut lies within the point's time and duration. */
     private RestorePoint pointOf(BackupJob.Result result, boolean isFull) throws IOException {
-        long sequence = newest.map(RestorePoint::sequence).orElse(0L) + 1;
+        long sequence = newest().map(RestorePoint::sequence).orElse(0L) + 1;
         Instant now = host.now();
         return new RestorePoint(
                 sequence,
-                isFull ? sequence : newest.orElseThrow().fullSequence(),
+                isFull ? sequence : newest().orElseThrow().fullSequence(),
                 now.minusNanos(platform.nanoTime() - result.cut().startNanos()).truncatedTo(ChronoUnit.MILLIS),
                 Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(result.cut().durationNanos()) + 3),
                 Files.size(file));
@@ -210,48 +320,72 @@ final class RestorePointWriter implements Closeable {
                 .sum();
     }
 
-    /** Returns the newest full backup with its increments; empty if they cannot be continued. Another node may have added points. */
+    /**
+     * Returns the newest full backup with its increments, including one that is being uploaded; empty if they cannot be continued. Another node may
+     * have added points.
+     */
     private List<RestorePoint> currentChain(GroupIdentity identity) throws IOException {
-        SortedMap<String, Long> sizes = store.list(
-                newest.map(point -> RestorePoint.prefixOf(point.fullSequence())).orElse(""));
-        if (newest.isPresent() && RestorePoint.among(sizes.keySet()).isEmpty()) {
-            sizes = store.list("");
+        ownsLocation = false;
+        SortedMap<String, Long> sizes = new TreeMap<>(
+                store.list(head().map(head -> RestorePoint.prefixOf(head.point().fullSequence()))
+                        .orElse("")));
+        uploading.map(Head::point).ifPresent(point -> sizes.put(point.name(), point.bytes()));
+        if (head().isPresent()
+                && sizes.keySet().stream()
+                        .allMatch(name -> RestorePoint.parse(name).isEmpty())) {
+            sizes.putAll(store.list(""));
         }
-        List<RestorePoint> points = RestorePoint.among(sizes.keySet());
-        Optional<RestorePoint> last = points.stream().reduce((earlier, later) -> later);
-        boolean hasUnknownPoints = last.isPresent() && !last.equals(newest);
-        boolean wasOwner = claim(identity, sizes.subMap(OWNER, OWNER + ":").keySet(), hasUnknownPoints);
-        if (!last.equals(newest)) {
-            Optional<Contents> contents = last.isPresent() ? read(last.get()) : Optional.empty();
-            files = new ChainFiles();
-            contents.ifPresent(files::append);
-            base = contents;
-            newest = last;
+        if (parsed.size() > sizes.size()) {
+            parsed.clear();
         }
-        if (base.isEmpty() || !wasOwner) {
+        List<RestorePoint> points = new ArrayList<>();
+        Set<RestorePoint> truncated = new HashSet<>();
+        sizes.forEach((name, bytes) -> parsed.computeIfAbsent(name, RestorePoint::parse)
+                .ifPresent(point -> {
+                    points.add(point);
+                    if (point.bytes() != bytes) {
+                        truncated.add(point);
+                    }
+                }));
+        Optional<RestorePoint> last = points.isEmpty() ? Optional.empty() : Optional.of(points.get(points.size() - 1));
+        boolean isKnown = last.equals(head().map(Head::point));
+        boolean wasOwner = claim(identity, sizes.subMap(OWNER, OWNER + ":").keySet(), last.isPresent() && !isKnown);
+        if (!isKnown && uploading.isPresent()) {
+            throw new IOException("Another node has added a restore point during an upload.");
+        } else if (!isKnown) {
+            stored = last.isPresent() ? Optional.of(headAt(last.get())) : Optional.empty();
+        }
+        if (head().flatMap(Head::contents).isEmpty() || !wasOwner) {
             return List.of();
         }
         RestorePoint end = last.orElseThrow();
-        List<RestorePoint> chain = points.stream()
-                .filter(point -> point.fullSequence() == end.fullSequence())
-                .toList();
-        boolean isIntact = chain.stream().map(RestorePoint::sequence).distinct().count()
-                == end.sequence() - end.fullSequence() + 1;
-        for (RestorePoint point : chain) {
-            isIntact &= Objects.equals(sizes.get(point.name()), point.bytes());
-        }
-        if (!isIntact) {
+        points.removeIf(point -> point.fullSequence() != end.fullSequence());
+        if (hasGap(points) || truncated.stream().anyMatch(points::contains)) {
             system.log()
                     .warn(
                             "A backup in {} is missing or truncated, so the next one is full. See \"restore --verify\".",
                             settings.location());
+            return List.of();
         }
-        return isIntact ? chain : List.of();
+        return uploader.isDamaged(points) ? List.of() : points;
+    }
+
+    private static boolean hasGap(List<RestorePoint> chain) {
+        return !chain.get(0).isFull()
+                || IntStream.range(1, chain.size())
+                        .anyMatch(at ->
+                                chain.get(at).sequence() > chain.get(at - 1).sequence() + 1);
+    }
+
+    private Head headAt(RestorePoint point) throws IOException {
+        Head head = new Head(point, read(point), new ChainFiles(), 0, 0);
+        head.contents().ifPresent(head.files()::append);
+        return head;
     }
 
     private Optional<Contents> read(RestorePoint point) throws IOException {
         try {
-            return Optional.of(location.contentsOf(point));
+            return Optional.of(reader.contentsOf(point));
         } catch (UnusableBackupException e) {
             system.log().warn("The next backup to {} is full, because {}", settings.location(), e.getMessage());
             return Optional.empty();
@@ -268,7 +402,8 @@ final class RestorePointWriter implements Closeable {
         Optional<String> last =
                 owners.stream().filter(name -> name.matches(OWNER + "\\d{6}")).max(Comparator.naturalOrder());
         String owner = last.isPresent() ? readOwner(last.get()) : "";
-        if (owner.equals(identity.toString())) {
+        ownsLocation = owner.equals(identity.toString());
+        if (ownsLocation) {
             return true;
         } else if (last.isEmpty() && hasUnknownPoints) {
             throw new UnusableBackupException(settings.location() + " has restore points, but has lost the object "
@@ -282,9 +417,11 @@ final class RestorePointWriter implements Closeable {
                             .orElse(0)
                     + 1;
             String name = String.format(Locale.ROOT, "%s%06d", OWNER, number);
+            ownsLocation = true; // A full location has room for this object only after an expiry.
             store.create(name, Files.writeString(file, identity + "\n"));
             deleteLocalFiles();
-            if (readOwner(name).equals(identity.toString())) {
+            ownsLocation = readOwner(name).equals(identity.toString());
+            if (ownsLocation) {
                 return false;
             }
         }
@@ -295,49 +432,5 @@ final class RestorePointWriter implements Closeable {
 
     private String readOwner(String name) throws IOException {
         return new String(store.read(name, 0, 64), StandardCharsets.US_ASCII).strip();
-    }
-
-    /** Implements {@link BackupJob.Omission}. A node that has just started may not have started all its groups yet. */
-    private boolean isOmitted(GroupId group, boolean isNew) throws IOException {
-        if (platform.join(host.isRetired(SliceOwners.firstGroupOf(group)))) {
-            absentSinceNanos.remove(group.value());
-            return false;
-        }
-        long sinceNanos = absentSinceNanos.computeIfAbsent(group.value(), added -> platform.nanoTime());
-        if (isNew && platform.nanoTime() - sinceNanos < 2 * settings.interval().toNanos()) {
-            throw new UnusableBackupException(
-                    "No node hosts " + group + " any more. Backups continue without it after two intervals.");
-        }
-        return true;
-    }
-
-    /** Deletes each full backup with its increments once all of them have expired, except the newest. */
-    void deleteExpired() throws IOException {
-        absentSinceNanos.clear();
-        Instant now = host.now();
-        if (now.isBefore(nextExpiry)) {
-            return;
-        }
-        Map<Long, List<RestorePoint>> chains = RestorePoint.among(store.list("").keySet()).stream()
-                .collect(Collectors.groupingBy(RestorePoint::fullSequence, TreeMap::new, Collectors.toList()));
-        Instant next = now.plus(settings.fullInterval());
-        for (List<RestorePoint> chain : chains.values()) {
-            if (chain.get(0).fullSequence() < newest.orElseThrow().fullSequence()) {
-                Instant expiry = Collections.max(chain, Comparator.comparing(RestorePoint::time))
-                        .time()
-                        .plus(settings.retention());
-                for (int at = chain.size() - 1; at >= 0 && !expiry.isAfter(now); at--) {
-                    store.delete(chain.get(at).name()); // The newest first, so that the rest stays restorable.
-                }
-                next = expiry.isAfter(now) && expiry.isBefore(next) ? expiry : next;
-            }
-        }
-        nextExpiry = next;
-        store.deleteIncomplete(now.minus(settings.fullInterval()));
-    }
-
-    @Override
-    public void close() throws IOException {
-        location.close();
     }
 }

@@ -92,7 +92,7 @@ final class RestoreWriter {
         }
     }
 
-    /** Starts a snapshot. In the file, its chunks come after the entries that follow it in the log. */
+    /** Starts a snapshot. */
     void snapshot(SnapshotInfo info) {
         last = info.position();
         state = data.save(info.position(), members, partBytes);
@@ -100,7 +100,6 @@ final class RestoreWriter {
 
     void chunk(byte[] bytes) {
         prefix.add(ByteString.fromArrayUnsafe(bytes));
-        flush();
         Objects.requireNonNull(state, "The backup has a snapshot chunk before the start of a snapshot")
                 .add(bytes);
     }
@@ -110,9 +109,8 @@ final class RestoreWriter {
         return prefix.manifest().map(SnapshotManifest::ofBytes);
     }
 
-    /** Flushes the group's data from the current file. */
-    void endOfFile() {
-        flush();
+    /** Stores the snapshot, if there is one. */
+    void endOfSnapshot() {
         if (state != null) {
             StoredSnapshot snapshot = state.finish();
             data.write(List.of(new PrefixCompacted(snapshot, snapshot.position())));
@@ -127,6 +125,7 @@ final class RestoreWriter {
      *     default
      */
     void finish(OptionalInt skipped) {
+        flush();
         long nowMillis = platform.currentTimeMillis();
         long term = LogRewriter.termAfter(last.term(), nowMillis);
         GroupIdentity identity = GroupIdentity.fromRandom(platform.randomLong());

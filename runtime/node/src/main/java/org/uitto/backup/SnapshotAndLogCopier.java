@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.uitto.backup.BackupSourceSelector.Source;
+import org.uitto.backup.BackupSummary.Ending;
 import org.uitto.backup.KeeperMessage.Entries;
 import org.uitto.backup.KeeperMessage.Extent;
 import org.uitto.backup.KeeperMessage.GetEntries;
@@ -65,6 +66,13 @@ final class SnapshotAndLogCopier {
 
     /** The addresses that have not replied to this copier. */
     final Set<String> silent = ConcurrentHashMap.newKeySet();
+
+    /** The conditions under which a section has a snapshot although the log reaches back to its base. */
+    enum SnapshotPolicy {
+        NEVER,
+        IF_NEWER,
+        ALWAYS
+    }
 
     /** The intact replicas that replied when the source was chosen. */
     private List<Source> intact = List.of();
@@ -204,7 +212,7 @@ final class SnapshotAndLogCopier {
      * storage ids are compared to make sure that the base backup is of the same group, and not of an earlier one with
      * the same name.
      */
-    boolean reachesBackTo(Source source, LogPosition last, Configuration baseConfiguration) throws IOException {
+    private boolean reachesBackTo(Source source, LogPosition last, Configuration baseConfiguration) throws IOException {
         Extent extent = source.extent();
         boolean isSameGroup = BackupSourceSelector.shareStorage(baseConfiguration, source.configuration());
         if (!isSameGroup || last.index() < extent.base().index() || last.index() > extent.commitIndex()) {
@@ -220,37 +228,85 @@ final class SnapshotAndLogCopier {
     }
 
     /**
-     * Writes the whole group, or the entries after {@code after}. Returns false if the log was compacted or the
-     * snapshot replaced during the copy.
+     * Writes a section with what the group's {@code earlier} ones lack. Returns false if the log was compacted or the snapshot replaced during the
+     * copy.
      */
-    boolean write(BackupWriter writer, Source source, LogPosition after) throws IOException {
-        boolean isFull = after.equals(LogPosition.ZERO);
-        GroupSectionHeader label =
-                new GroupSectionHeader(group, new NodeId(source.extent().node()), after, source.configuration());
-        writer.record(BackupFormat.GROUP, label.toBytes());
-        Optional<SnapshotInfo> snapshot = isFull ? source.snapshot() : Optional.empty();
-        LogPosition before = snapshot.map(SnapshotInfo::position).orElse(after);
+    boolean write(BackupWriter writer, Source source, Optional<Ending> earlier, SnapshotPolicy policy)
+            throws IOException {
+        if (earlier.isEmpty()) {
+            return writeWithSnapshot(writer, source, SectionBase.NONE);
+        }
+        LogPosition last = earlier.get().last();
+        Optional<SectionBase> base = earlier.get().baseFor(source.configuration());
+        long snapshotIndex =
+                source.snapshot().map(info -> info.position().index()).orElse(0L);
+        boolean isNewer = snapshotIndex > base.map(SectionBase::snapshotIndex).orElse(0L);
+        boolean reachesBack = reachesBackTo(source, last, earlier.get().configuration());
+        if (reachesBack && (policy == SnapshotPolicy.NEVER || (policy == SnapshotPolicy.IF_NEWER && !isNewer))) {
+            return writeIncrement(writer, source, last, base);
+        }
+        // Without kept events, a snapshot beyond the base needs nothing from it.
+        boolean continues = base.isPresent()
+                && isNewer
+                && BackupSourceSelector.shareStorage(earlier.get().configuration(), source.configuration())
+                && (snapshotIndex > last.index()
+                        ? (reachesBack || isCompacted(source, last.index()))
+                                && historyPage(source, snapshotIndex).isPresent()
+                        : reachesBack);
+        return writeWithSnapshot(writer, source, continues ? base.orElseThrow() : SectionBase.NONE);
+    }
+
+    private boolean isCompacted(Source source, long index) throws IOException {
+        return this.<Entries>request(source, replyTo -> new GetEntries(group, index, index, replyTo))
+                        .firstIndex()
+                > index;
+    }
+
+    private GroupSectionHeader headerOf(Source source, LogPosition after) {
+        return new GroupSectionHeader(group, new NodeId(source.extent().node()), after, source.configuration());
+    }
+
+    private boolean writeIncrement(BackupWriter writer, Source source, LogPosition after, Optional<SectionBase> base)
+            throws IOException {
+        GroupSectionHeader header = headerOf(source, after);
+        writer.startGroup(header, base.orElse(SectionBase.NONE));
+        Optional<LogPosition> last = writeEntries(writer, source, after, Optional.empty());
+        if (last.isPresent()) {
+            writer.endGroup(last.get());
+            writer.setEnd(header, last.get(), base);
+        }
+        return last.isPresent();
+    }
+
+    private boolean writeWithSnapshot(BackupWriter writer, Source source, SectionBase base) throws IOException {
+        GroupSectionHeader header = headerOf(source, LogPosition.ZERO);
+        writer.startGroup(header, base);
+        Optional<SnapshotInfo> snapshot = source.snapshot();
+        SectionBase next =
+                snapshot.map(info -> base.withSnapshot(info.position())).orElse(base);
         lastKeepAliveNanos = 0;
         if (snapshot.isPresent()) {
             writer.record(BackupFormat.SNAPSHOT, BackupLayout.ofSnapshot(snapshot.get()));
         }
-        Optional<LogPosition> last = writeEntries(writer, source, before, snapshot);
+        Optional<LogPosition> last = writeEntries(writer, source, next.last(), snapshot);
         if (last.isEmpty() || (snapshot.isPresent() && !writeSnapshot(writer, source, snapshot.get()))) {
             return false;
         }
         writer.endGroup(last.get());
-        writer.setEnd(label, last.get());
-        if (snapshot.isPresent()) {
-            List<Source> sources =
-                    Stream.concat(Stream.of(source), intact.stream()).distinct().toList();
-            new EventHistoryCopier(this::historyPage, sources)
-                    .copy(before.index(), page -> writer.history(label, page));
-        }
+        writer.setEnd(header, last.get(), Optional.of(next));
+        List<Source> sources =
+                Stream.concat(Stream.of(source), intact.stream()).distinct().toList();
+        new EventHistoryCopier(this::historyPage, sources)
+                .copy(base.historyIndex() + 1, next.snapshotIndex(), page -> writer.history(header, page, base));
         return true;
     }
 
-    /** Appends the committed entries after {@code end}, at most up to {@code lastIndex}. Any replica that still has them can serve them. */
-    void extend(BackupWriter writer, GroupSectionHeader end, long lastIndex) throws IOException {
+    /**
+     * Appends the committed entries after {@code end}, at most up to {@code lastIndex}. Any replica that still has them can serve them.
+     *
+     * @return false if they are compacted
+     */
+    boolean extend(BackupWriter writer, GroupSectionHeader end, long lastIndex) throws IOException {
         Source best = source(false, Optional.empty());
         long target = Math.min(lastIndex, best.extent().commitIndex());
         Source source = Stream.concat(Stream.of(best), intact.stream())
@@ -264,14 +320,13 @@ final class SnapshotAndLogCopier {
             Entries found = request(source, replyTo -> new GetEntries(group, next, target, replyTo));
             List<EntryBatch> batches = BackupLayout.toBatches(found.batches());
             if (!isSameLog || found.firstIndex() != next || batches.isEmpty()) {
-                throw new UnusableBackupException(
-                        "The log of " + group
-                                + " was compacted while other groups were being copied. Raise uitto.snapshot.retained-log-bytes, or run the backup when the write load is lower.");
+                return false;
             }
             GroupSectionHeader header = new GroupSectionHeader(group, end.source(), reached, source.configuration());
             reached = batches.get(batches.size() - 1).last();
             writer.tail(header, found.batches(), reached);
         }
+        return true;
     }
 
     private Optional<EventPage> historyPage(Source source, long index) throws IOException {

@@ -1,12 +1,10 @@
 package org.uitto.backup;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.store.internal.StoreFiles;
@@ -16,22 +14,20 @@ import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
- * Writes the files of the restored snapshots, in a second pass over a chain of backups. They have no effect without a log, so they are written
+ * Writes the files of the restored snapshots. They have no effect without a log, so they are written
  * to their final place. Blocks its thread.
  */
-final class SnapshotFileRestore implements BackupReader.Visitor {
+final class SnapshotFileRestore {
     private final StoreFiles store;
 
     /** The folder of each file that has yet to be written. */
-    private final Map<GroupFile, String> missing = new HashMap<>();
-
-    private Consumer<byte[]> target = bytes -> {};
+    private final Map<GroupFile, String> missing = new LinkedHashMap<>();
 
     SnapshotFileRestore(StoreFiles store) {
         this.store = store;
     }
 
-    void restore(BackupChain backup, NodeId self, Map<GroupId, SnapshotManifest> manifests) throws IOException {
+    void restore(ChainIndex backup, NodeId self, Map<GroupId, SnapshotManifest> manifests) throws IOException {
         List<String> folders = new ArrayList<>();
         for (Map.Entry<GroupId, SnapshotManifest> owner : manifests.entrySet()) {
             folders.add(prepare(self, owner.getKey(), owner.getValue()));
@@ -39,11 +35,8 @@ final class SnapshotFileRestore implements BackupReader.Visitor {
         List<String> created =
                 folders.stream().filter(folder -> store.list(folder).isEmpty()).toList();
         try {
-            for (Path file : backup.files()) {
-                BackupReader.read(file, this);
-            }
-            if (!missing.isEmpty()) {
-                throw new UnusableBackupException("The backups " + backup.files() + " lack " + missing.keySet() + ".");
+            for (Map.Entry<GroupFile, String> file : missing.entrySet()) {
+                write(backup, file.getKey(), file.getValue());
             }
             folders.forEach(store::sync);
         } catch (IOException | RuntimeException e) {
@@ -69,20 +62,12 @@ final class SnapshotFileRestore implements BackupReader.Visitor {
         return folder;
     }
 
-    @Override
-    public void file(GroupFile next) {
-        String folder = missing.remove(next);
-        if (folder == null) {
-            target = bytes -> {};
-            return;
+    private void write(ChainIndex backup, GroupFile file, String folder) throws IOException {
+        String name = file.file().name();
+        store.delete(folder + "/" + name);
+        store.append(folder, name, new byte[0]);
+        for (ChainIndex.StoredRecord chunk : backup.chunksOf(file)) {
+            store.append(folder, name, chunk.body());
         }
-        store.delete(folder + "/" + next.file().name());
-        target = bytes -> store.append(folder, next.file().name(), bytes);
-        target.accept(new byte[0]);
-    }
-
-    @Override
-    public void fileChunk(byte[] bytes) {
-        target.accept(bytes);
     }
 }

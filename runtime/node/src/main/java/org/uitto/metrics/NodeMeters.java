@@ -118,6 +118,11 @@ final class NodeMeters {
                 "The configured time between restore points; NaN without continuous backups",
                 () -> backups.map(status -> status.interval().toMillis() / 1000.0)
                         .orElse(Double.NaN));
+        meters.gauge(
+                "uitto.backup.omitted",
+                "groups",
+                "Groups that the newest restore point could not copy",
+                () -> backups.map(status -> status.omitted().size()).orElse(0));
         registerMemoryMeters(HeapMonitor.get(node));
         registerMessageMeters();
         registerStoreMeters(Stores.get(node));

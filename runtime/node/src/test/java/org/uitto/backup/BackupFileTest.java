@@ -184,7 +184,7 @@ class BackupFileTest {
         }
 
         assertEquals(List.of(first, later), BackupChain.endingWith(later).files());
-        assertEquals(0, BackupChain.endingWith(later).fullBackupIndexes().get("one"));
+        assertEquals(next.last(), BackupChain.endingWith(later).newest().get(0).last());
         Files.delete(first);
         assertTrue(refusal(later).contains("is missing: " + first));
         Files.move(write("other", LogPosition.ZERO, true, Optional.empty()), first);

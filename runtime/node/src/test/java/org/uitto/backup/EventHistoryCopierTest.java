@@ -33,7 +33,7 @@ class EventHistoryCopierTest {
                                 .filter(page -> page.lastIndex() >= index)
                                 .findFirst(),
                         sources)
-                .copy(lastIndex, pages::add);
+                .copy(1, lastIndex, pages::add);
         return pages;
     }
 

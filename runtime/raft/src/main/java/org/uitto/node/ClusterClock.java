@@ -69,6 +69,11 @@ public final class ClusterClock implements Extension {
         return own - Math.max(peers[(peers.length - 1) / 2], Math.min(peers[peers.length / 2], own));
     }
 
+    /** Returns whether enough peers are known to bound {@link #millis()}. */
+    public boolean isBounded() {
+        return peerOffsets.length >= 2;
+    }
+
     /** Returns the number of peers whose clocks are known. */
     int measuredPeers() {
         return peerOffsets.length;

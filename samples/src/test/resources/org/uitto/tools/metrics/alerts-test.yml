@@ -128,6 +128,18 @@ tests:
           - exp_labels: { severity: warning, cluster: one }
             exp_annotations: { summary: 'The newest restore point is 15m 0s old.' }
 
+  - name: Restore points are partial
+    interval: 1m
+    input_series:
+      - { series: 'uitto_backup_omitted_groups{cluster="one",node="a"}', values: '2x20' }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: UittoBackupPartial, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: UittoBackupPartial
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one }
+            exp_annotations: { summary: 'The restore points lack a current copy of 2 groups.' }
+
   - name: Automatic repair stops
     interval: 1m
     input_series:

@@ -43,7 +43,8 @@ final class BackupText {
         List<String> warnings = new ArrayList<>();
         status.errors().forEach(error -> warnings.add("Backups fail on " + error));
         if (!status.omitted().isEmpty()) {
-            warnings.add("New backups lack " + status.omitted() + ", which no node hosts. Deploy or retire them.");
+            warnings.add("Restore points are partial, because " + status.omitted()
+                    + " cannot be copied. Deploy, repair or retire these groups.");
         }
         return warnings;
     }
@@ -52,7 +53,11 @@ final class BackupText {
     static Optional<String> partial(BackupSummary summary) {
         return summary.missing().isEmpty()
                 ? Optional.empty()
-                : Optional.of("The backup is partial: it lacks " + summary.missing() + ".");
+                : Optional.of("The backup is partial: it lacks "
+                        + (summary.groups().stream().map(GroupBackup::name).anyMatch(summary.missing()::contains)
+                                ? "a current copy of "
+                                : "")
+                        + summary.missing() + ".");
     }
 
     /** Prints the contents of a backup and of its base backups. */

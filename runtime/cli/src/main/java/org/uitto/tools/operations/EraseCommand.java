@@ -93,6 +93,9 @@ public final class EraseCommand extends ClusterCommand {
             backups.ifPresent(known -> printText("The last one in " + known.location() + " that does expires by "
                     + known.expiry()
                     + (known.errors().isEmpty() ? "." : ", or later, because backups are failing. See \"status\".")));
+            backups.ifPresent(
+                    known -> printText(
+                            "That time holds only while its type runs: the last copy of a group that does not run is kept until it is retired."));
             return ExitCode.OK;
         } else if (status.isErased()) {
             printJson("under-way", status, "");

@@ -99,6 +99,12 @@ public final class RestoreCommand implements Callable<Integer> {
     private @Nullable Integer skipped;
 
     @Option(
+            names = "--allow-partial",
+            description =
+                    "Restore a backup that could not copy all groups. Such a group gets its last copy, or else starts empty.")
+    private boolean allowsPartial;
+
+    @Option(
             names = "--allow-missing-first-group",
             description =
                     "Restore a partial backup that lacks the first group of an entity type, although the groups that splits have created then start empty too.")
@@ -113,7 +119,10 @@ public final class RestoreCommand implements Callable<Integer> {
         Map<String, Set<String>> named = new TreeMap<>();
         members.forEach((name, nodes) -> named.put(name, new TreeSet<>(List.of(nodes.split(",", -1)))));
         return new RestoreChoice(
-                named, skip == null ? OptionalInt.empty() : OptionalInt.of(skip), allowsMissingFirstGroup);
+                named,
+                skip == null ? OptionalInt.empty() : OptionalInt.of(skip),
+                allowsMissingFirstGroup,
+                allowsPartial);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.uitto.backup.BackupLocation;
 import org.uitto.backup.RestorePoint;
+import org.uitto.backup.UnusableBackupException;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.OutputFormat;
@@ -19,8 +20,18 @@ record RestorePointPrinter(BackupLocation location, OutputFormat format, PrintWr
         format.printText(
                 out,
                 range(points, "") + " A restore takes that of " + chosen.get().time() + ".");
-        format.printJson(out, () -> json("preview", points, chosen, List.of()));
+        List<String> problems = problemOf(chosen.get()).stream().toList();
+        problems.forEach(problem -> format.printText(out, problem));
+        format.printJson(out, () -> json("preview", points, chosen, problems));
         return ExitCode.OK;
+    }
+
+    private Optional<String> problemOf(RestorePoint point) throws IOException {
+        try {
+            return BackupText.partial(location.summaryOf(point));
+        } catch (UnusableBackupException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
     }
 
     int verify() throws IOException {
@@ -29,6 +40,9 @@ record RestorePointPrinter(BackupLocation location, OutputFormat format, PrintWr
         boolean isIntact = found.problems().isEmpty() && !points.isEmpty();
         found.problems().forEach(problem -> format.printText(out, problem));
         format.printText(out, points.isEmpty() ? "No restore point is intact." : range(points, "intact "));
+        if (!points.isEmpty()) {
+            problemOf(points.get(points.size() - 1)).ifPresent(problem -> format.printText(out, problem));
+        }
         format.printJson(
                 out,
                 () -> json(

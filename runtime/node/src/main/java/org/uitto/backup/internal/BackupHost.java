@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.Behavior;
-import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
 
 /** The node on which continuous backups run. */
@@ -29,8 +28,10 @@ public interface BackupHost {
     /** Returns the identity of the lease group, which stands for the cluster; empty unless this node is a member. */
     Optional<GroupIdentity> identity();
 
-    /** Returns whether no node has data of the actor, or of the entity type with this first group. */
-    CompletionStage<Boolean> isRetired(GroupId group);
+    /** Returns whether enough other nodes bound {@link #now} that one wrong clock has no effect. */
+    default boolean isClockConfirmed() {
+        return false;
+    }
 
     <T> void spawn(Behavior<T> behavior, String name);
 }

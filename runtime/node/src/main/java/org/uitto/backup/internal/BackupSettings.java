@@ -16,6 +16,7 @@ public record BackupSettings(String location, Duration interval, Duration retent
     public static final String LOCATION = "uitto.backup.location";
     public static final String RESTORE_FROM = "uitto.backup.restore-from";
     public static final String RESTORE_AT = "uitto.backup.restore-at";
+    public static final String RESTORE_PARTIAL = "uitto.backup.restore-partial";
     public static final String WORK_DIRECTORY = "uitto.backup.work-directory";
     public static final String S3 = "s3://";
 

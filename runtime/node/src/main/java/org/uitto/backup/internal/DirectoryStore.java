@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  */
 record DirectoryStore(Path folder, long reserveBytes) implements ObjectStore {
     private static final String INCOMPLETE = ".uitto-upload";
+    private static final int PART_BYTES = 8 << 20;
 
     @Override
     public SortedMap<String, Long> list(String after) throws IOException {
@@ -49,13 +50,22 @@ record DirectoryStore(Path folder, long reserveBytes) implements ObjectStore {
 
     @Override
     public void create(String name, Path content) throws IOException {
+        create(name, content, () -> {});
+    }
+
+    @Override
+    public void create(String name, Path content, Runnable onProgress) throws IOException {
         Files.createDirectories(folder);
         BackupSettings.requireFree(folder, reserveBytes + Files.size(content));
         Path temporary = Files.createTempFile(folder, name, INCOMPLETE);
         try {
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                Files.copy(content, Channels.newOutputStream(channel));
-                channel.force(true);
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
+                    FileChannel source = FileChannel.open(content)) {
+                for (long offset = 0; offset < source.size(); ) {
+                    offset += source.transferTo(offset, PART_BYTES, channel);
+                    channel.force(true);
+                    onProgress.run();
+                }
             }
             publish(temporary, folder.resolve(name));
         } catch (FileAlreadyExistsException e) {

@@ -9,13 +9,18 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.SortedMap;
 
-/** Immutable objects in a directory, or below a prefix of a bucket. Every method blocks. Error messages contain no credentials. */
+/** Immutable objects in a directory, or below a prefix of a bucket. Every method blocks. Error messages contain no credentials. Thread-safe. */
 public interface ObjectStore extends Closeable {
     /** Returns the size of each object whose name sorts after {@code after}. */
     SortedMap<String, Long> list(String after) throws IOException;
 
     /** Stores {@code content} atomically and durably. Does nothing if the object exists. */
     void create(String name, Path content) throws IOException;
+
+    /** Like {@link #create(String, Path)}, and runs {@code onProgress} whenever a part of a large object is stored. */
+    default void create(String name, Path content, Runnable onProgress) throws IOException {
+        create(name, content);
+    }
 
     /**
      * Returns {@code length} bytes of an object, or fewer at its end.

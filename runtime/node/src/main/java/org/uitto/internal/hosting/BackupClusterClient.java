@@ -2,6 +2,7 @@ package org.uitto.internal.hosting;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +11,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorIdentity;
@@ -31,7 +33,9 @@ import org.uitto.backup.internal.source.BackupSource;
 import org.uitto.backup.internal.source.LogTail;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.AdminClient;
-import org.uitto.internal.admin.DeploymentCheck;
+import org.uitto.internal.census.Census;
+import org.uitto.internal.census.CensusScope;
+import org.uitto.internal.census.NodeCensus;
 import org.uitto.internal.registry.NodeRecord;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.settings.UittoSettings;
@@ -56,15 +60,15 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     private final LocalReplicaRunner hosting;
     private final AdminClient adminClient;
     private final RegistryClient nodes;
-    private final DeploymentCheck deployment;
+
     private final Relays relays;
     private final Function<GroupId, KnownAddresses> contacts;
 
     /** The member addresses of each group, from the latest status replies. */
     private final Map<GroupId, MemberAddresses> members = new ConcurrentHashMap<>();
 
-    /** The addresses that have not replied to the latest request for their groups. */
-    private final Set<String> silent = ConcurrentHashMap.newKeySet();
+    /** Each node according to the latest census that has asked it. */
+    private final Map<String, NodeCensus> latest = new ConcurrentHashMap<>();
 
     /** @param configurationIndex the log index of the newest configuration that any node has reported */
     private record MemberAddresses(long configurationIndex, Set<String> contacts) {}
@@ -84,7 +88,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
         this.adminClient = adminClient;
         this.nodes = nodes;
         this.contacts = contacts;
-        this.deployment = new DeploymentCheck(adminClient, this::contactsOf);
+
         this.relays = new RelayClient(system, proxies, settings.proxy().giveUpAfter());
     }
 
@@ -113,26 +117,33 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     }
 
     @Override
+    @Deprecated
     public CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout) {
-        silent.add(contact);
-        return adminClient.node(contact, timeout).thenCompose(node -> {
-            silent.remove(contact);
-            Map<GroupId, Set<String>> groups = new ConcurrentSkipListMap<>();
-            node.unresponsive().forEach(group -> groups.put(group, Set.of()));
-            node.statuses().forEach(replica -> learn(replica.group()));
-            return CompletableFuture.allOf(node.statuses().stream()
-                            .map(ReplicaStatus::group)
-                            .map(replica -> deployment
-                                    .awaitsBootstrap(replica, contact, timeout)
-                                    .thenAccept(hasNoData -> {
-                                        if (!hasNoData) {
-                                            groups.put(replica.group(), contacts(replica));
-                                        }
-                                    })
-                                    .toCompletableFuture())
-                            .toArray(CompletableFuture[]::new))
-                    .thenApply(done -> groups);
-        });
+        return adminClient
+                .census()
+                .node(contact, CensusScope.STARTED, timeout)
+                .thenApply(node -> node.replicas().stream()
+                        .collect(Collectors.toMap(GroupStatus::group, BackupClusterClient::contacts)));
+    }
+
+    @Override
+    public CompletionStage<Census> census(
+            Collection<String> addresses, Set<String> skipped, CensusScope scope, Duration timeout) {
+        UnaryOperator<Collection<String>> asked = all ->
+                all.stream().filter(address -> !skipped.contains(address)).toList();
+        return adminClient
+                .census()
+                .take(asked.apply(addresses), asked.compose(Census::memberAddresses), scope, timeout)
+                .thenApply(census -> {
+                    latest.putAll(census.nodes());
+                    census.responsive().forEach(node -> node.replicas().forEach(this::learn));
+                    return census;
+                });
+    }
+
+    @Override
+    public CompletionStage<List<String>> possibleHolders(Duration timeout) {
+        return nodes.possibleHolders(timeout);
     }
 
     /** Remembers the member addresses, because all configured nodes may have been replaced by the next use. */
@@ -157,16 +168,34 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
 
     @Override
     public List<String> sourcesOf(GroupId group) {
-        Set<String> last = Set.copyOf(silent);
+        Set<String> last = nodesThat(node -> !node.isResponsive());
+        // A node does not reply for a group that it does not run. One that has no leader yet may be about to start
+        // there.
+        Set<String> without = Census.of(latest.values()).leaderOf(group).isEmpty()
+                ? Set.of()
+                : nodesThat(node -> node.isResponsive() && !node.started().contains(group));
         Set<String> forgotten = environment.registry().value().nodes().values().stream()
                 .filter(NodeRecord::isForgotten)
                 .map(NodeRecord::address)
                 .filter(address -> !contacts().contains(address))
                 .collect(Collectors.toSet());
-        return contactsOf(group).stream()
+        List<String> known = contactsOf(group);
+        Stream<String> others = members.getOrDefault(group, new MemberAddresses(0, Set.of())).contacts().stream()
+                .filter(address ->
+                        known.stream().map(ReplicaAddress::withoutStart).noneMatch(address::equals))
+                .sorted();
+        return Stream.concat(known.stream(), others)
                 .filter(contact -> !forgotten.contains(ReplicaAddress.withoutStart(contact)))
+                .filter(contact -> !without.contains(ReplicaAddress.withoutStart(contact)))
                 .sorted(Comparator.comparing(contact -> last.contains(ReplicaAddress.withoutStart(contact))))
                 .toList();
+    }
+
+    private Set<String> nodesThat(Predicate<NodeCensus> condition) {
+        return latest.values().stream()
+                .filter(condition)
+                .map(NodeCensus::address)
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -3,22 +3,14 @@ package org.uitto.internal.hosting;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.uitto.backup.internal.BackupHost;
 import org.uitto.backup.internal.BackupLeaseProvider;
 import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
 
-/**
- * Gives continuous backups access to this node.
- *
- * @param isDeleted returns whether no node has data of the actor or first group with a name
- */
-public record NodeBackupHost(
-        NodeEnvironment environment, LocalReplicaRunner hosting, Function<String, CompletionStage<Boolean>> isDeleted)
-        implements BackupHost {
+/** Gives continuous backups access to this node. */
+public record NodeBackupHost(NodeEnvironment environment, LocalReplicaRunner hosting) implements BackupHost {
     @Override
     public String node() {
         return environment.settings().node().orElseThrow().value();
@@ -49,8 +41,8 @@ public record NodeBackupHost(
     }
 
     @Override
-    public CompletionStage<Boolean> isRetired(GroupId group) {
-        return isDeleted.apply(group.value());
+    public boolean isClockConfirmed() {
+        return environment.clock().isBounded();
     }
 
     @Override

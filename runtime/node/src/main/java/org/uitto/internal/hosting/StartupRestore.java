@@ -124,7 +124,11 @@ public final class StartupRestore {
             Restored restored = Restore.to(
                     config,
                     download.chain(),
-                    new RestoreChoice(Map.of(RestoreChoice.ALL, members), OptionalInt.empty()));
+                    new RestoreChoice(
+                            Map.of(RestoreChoice.ALL, members),
+                            OptionalInt.empty(),
+                            false,
+                            config.getBoolean(BackupSettings.RESTORE_PARTIAL)));
             List<BackupSummary> summaries = download.chain().summaries();
             List<String> missing = summaries.get(summaries.size() - 1).missing();
             system.log()
@@ -133,7 +137,7 @@ public final class StartupRestore {
                             restored.actors().size(),
                             download.point().time(),
                             source,
-                            missing.isEmpty() ? "" : " It lacks " + missing + ", which no node hosted then.");
+                            missing.isEmpty() ? "" : " It has no current copy of " + missing + ".");
         }
     }
 

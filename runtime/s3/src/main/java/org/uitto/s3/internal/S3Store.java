@@ -137,13 +137,18 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void create(String name, Path content) throws IOException {
+        create(name, content, () -> {});
+    }
+
+    @Override
+    public void create(String name, Path content, Runnable onProgress) throws IOException {
         long size = Files.size(content);
         try {
             // After a conflict, S3 requires a multipart upload to start again.
             retrying(
                     failure -> hasStatus(failure, CONFLICT),
                     () -> size > MIN_PART_BYTES
-                            ? createInParts(name, content, size)
+                            ? createInParts(name, content, size, onProgress)
                             : createAtOnce(name, Files.readAllBytes(content)));
         } catch (SdkException e) {
             throw failure("write", name, e);
@@ -229,7 +234,7 @@ public final class S3Store implements ObjectStore {
                 || refusal.statusCode() >= SERVER_ERROR;
     }
 
-    private boolean createInParts(String name, Path content, long size) throws IOException {
+    private boolean createInParts(String name, Path content, long size, Runnable onProgress) throws IOException {
         String key = prefix + name;
         int partBytes = Math.toIntExact(Math.max(MIN_PART_BYTES, size / MAX_PARTS + 1));
         String upload = client.createMultipartUpload(
@@ -242,6 +247,7 @@ public final class S3Store implements ObjectStore {
                 byte[] bytes = new byte[(int) Math.min(partBytes, size - offset)];
                 input.readFully(bytes);
                 parts.add(retrying(S3Store::isTransient, () -> uploadPart(key, upload, parts.size() + 1, bytes)));
+                onProgress.run();
             }
             Consumer<@Nullable String> complete = condition -> client.completeMultipartUpload(request -> request.bucket(
                             bucket)

@@ -22,7 +22,7 @@ import org.uitto.replicated.internal.session.CommandEntry;
  *
  * <p>Layout, repeated to the end: length of the schemas (varint), schemas, number of commands (varint); then for each
  * command its index, its time, the length of its events (varints), and the events as {@link ValueCodec} writes them.
- * {@link EventPage#upTo} relies on this layout.
+ * {@link EventPage#upTo} and {@link PageOutline} rely on this layout.
  */
 final class EventPageCodec {
     private EventPageCodec() {}

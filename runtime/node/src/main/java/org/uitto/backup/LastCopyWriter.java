@@ -1,0 +1,161 @@
+package org.uitto.backup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.uitto.backup.internal.BackupLayout;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.log.store.internal.ManifestPrefix;
+import org.uitto.store.internal.StoreFile;
+import org.uitto.store.internal.snapshot.SnapshotManifest;
+
+/**
+ * Adds to a restore point the last copies of the groups that it could not copy. A full backup takes them from the previous chain, so that this can
+ * expire, together with the erased data of other groups. Blocks its thread.
+ */
+record LastCopyWriter(PointReader reader, Logger log) {
+    void write(BackupWriter writer, PointPlan plan, Set<String> failed) throws IOException {
+        if (plan.base().isPresent()) {
+            writeEmptyIncrements(writer, plan.base().get(), failed);
+            return;
+        }
+        Set<GroupId> wanted = failed.stream().map(GroupId::new).collect(Collectors.toCollection(TreeSet::new));
+        plan.previous().ifPresent(point -> wanted.retainAll(point.endings().keySet()));
+        List<List<RestorePoint>> chains = wanted.isEmpty() ? List.of() : reader.chains();
+        for (int at = chains.size() - 1; at >= 0 && !wanted.isEmpty(); at--) {
+            ChainIndex index = index(chains.get(at), Set.copyOf(wanted), plan.previous());
+            for (GroupId group : List.copyOf(wanted)) {
+                if (copy(writer, index, group)) {
+                    wanted.remove(group);
+                }
+            }
+        }
+    }
+
+    private static void writeEmptyIncrements(BackupWriter writer, BackupSummary.Contents base, Set<String> failed)
+            throws IOException {
+        for (GroupBackup section : base.summary().groups()) {
+            if (failed.contains(section.name())) {
+                GroupId group = new GroupId(section.name());
+                BackupSummary.Ending end = base.endingOf(group).orElseThrow();
+                writer.startGroup(
+                        new GroupSectionHeader(group, new NodeId(section.source()), end.last(), end.configuration()),
+                        end.baseFor(end.configuration()).orElse(SectionBase.NONE));
+                writer.endGroup(end.last());
+            }
+        }
+    }
+
+    /** Reads a chain until the groups are as in the {@code previous} point, which is usually so in its full backup, or up to a damaged object. */
+    private ChainIndex index(List<RestorePoint> chain, Set<GroupId> groups, Optional<BackupSummary.Contents> previous)
+            throws IOException {
+        ChainIndex index = new ChainIndex(groups);
+        long sequence = chain.isEmpty() ? 0 : chain.get(0).fullSequence();
+        for (RestorePoint point : withoutBranches(chain)) {
+            if (point.sequence() != sequence++
+                    || (previous.isPresent()
+                            && groups.stream().allMatch(group -> isAsIn(previous.get(), index, group)))) {
+                break;
+            }
+            try {
+                String name = point.name();
+                index.add(Path.of(name), reader.open(name), (offset, length) -> reader.readRange(name, offset, length));
+            } catch (UnusableBackupException e) {
+                warn(groups, e);
+                return index(chain.subList(0, chain.indexOf(point)), groups, previous);
+            }
+        }
+        return index;
+    }
+
+    private static boolean isAsIn(BackupSummary.Contents point, ChainIndex index, GroupId group) {
+        BackupSummary.Ending end = point.endingOf(group).orElseThrow();
+        return index.find(group)
+                .filter(found -> found.last().equals(end.last())
+                        && found.header().configuration().equals(end.configuration()))
+                .isPresent();
+    }
+
+    /** Of the points that two writers have given the same number, keeps the one that the next point continues. */
+    private List<RestorePoint> withoutBranches(List<RestorePoint> chain) throws IOException {
+        List<RestorePoint> kept = new ArrayList<>(chain);
+        for (int at = kept.size() - 1; at > 0; at--) {
+            if (kept.get(at - 1).sequence() == kept.get(at).sequence()) {
+                kept.remove(at + 1 < kept.size() && continues(kept.get(at + 1), kept.get(at - 1)) ? at : at - 1);
+            }
+        }
+        return kept;
+    }
+
+    private boolean continues(RestorePoint point, RestorePoint base) throws IOException {
+        try {
+            return reader.contentsOf(point)
+                    .summary()
+                    .label()
+                    .before()
+                    .filter(before -> before.fileName().equals(base.name()))
+                    .isPresent();
+        } catch (UnusableBackupException reportedWhenIndexed) {
+            return false;
+        }
+    }
+
+    /** Returns false, and writes nothing, unless the chain has an intact copy. */
+    private boolean copy(BackupWriter writer, ChainIndex index, GroupId id) throws IOException {
+        Optional<IndexedGroup> group = index.find(id);
+        BackupWriter.Mark start = writer.mark();
+        try {
+            if (group.isPresent()) {
+                writeFullSection(writer, index, group.get());
+            }
+            return group.isPresent();
+        } catch (UnusableBackupException e) {
+            warn(Set.of(id), e);
+            writer.truncateTo(start);
+            return false;
+        }
+    }
+
+    private static void writeFullSection(BackupWriter writer, ChainIndex index, IndexedGroup group) throws IOException {
+        writer.startGroup(group.header(), SectionBase.NONE);
+        if (group.snapshot().isPresent()) {
+            writer.record(
+                    BackupFormat.SNAPSHOT,
+                    BackupLayout.ofSnapshot(group.snapshot().get()));
+        }
+        group.readEntries(batches -> writer.record(BackupFormat.ENTRIES, BackupLayout.ofBatches(batches)));
+        ManifestPrefix prefix = new ManifestPrefix();
+        group.readSnapshot(chunk -> {
+            prefix.add(ByteString.fromArrayUnsafe(chunk));
+            writer.record(BackupFormat.CHUNK, chunk);
+        });
+        writer.endGroup(group.last());
+        group.readHistory(page -> writer.history(group.header(), page, SectionBase.NONE));
+        for (StoreFile owned : prefix.manifest()
+                .map(SnapshotManifest::ofBytes)
+                .map(SnapshotManifest::files)
+                .orElse(List.of())) {
+            GroupFile file = new GroupFile(group.header().group(), owned);
+            writer.record(BackupFormat.FILE, file.toBytes());
+            for (ChainIndex.StoredRecord chunk : index.chunksOf(file)) {
+                writer.record(BackupFormat.FILE_CHUNK, chunk.body());
+            }
+        }
+    }
+
+    private void warn(Set<GroupId> groups, UnusableBackupException damage) {
+        log.warn(
+                "The last copy of {} in {} is damaged, so the backups keep an earlier one, if there is any: {}",
+                groups,
+                reader.location(),
+                damage.getMessage());
+    }
+}

@@ -1,0 +1,74 @@
+package org.uitto.backup;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.uitto.backup.internal.ObjectStore;
+
+/**
+ * Reads the objects of a location. Every method blocks. An {@link UnusableBackupException} means that an object is damaged, and any other
+ * exception that the location has failed.
+ *
+ * @param onProgress runs after each request
+ */
+record PointReader(String location, ObjectStore store, Runnable onProgress) {
+    private static final int READ_BYTES = 4 << 20;
+
+    BackupSummary.Contents contentsOf(RestorePoint point) throws IOException {
+        return BackupSummary.contentsOf(Path.of(point.name()), open(point.name()));
+    }
+
+    /** Returns each full backup with its increments, oldest first. */
+    List<List<RestorePoint>> chains() throws IOException {
+        List<RestorePoint> points = RestorePoint.among(store.list("").keySet());
+        onProgress.run();
+        return List.copyOf(points.stream()
+                .collect(Collectors.groupingBy(RestorePoint::fullSequence, TreeMap::new, Collectors.toList()))
+                .values());
+    }
+
+    byte[] readRange(String name, long offset, int length) throws IOException {
+        try {
+            return store.read(name, offset, length);
+        } catch (NoSuchFileException e) {
+            throw missing(name);
+        } finally {
+            onProgress.run();
+        }
+    }
+
+    UnusableBackupException missing(String name) {
+        return new UnusableBackupException(location + "/" + name + " is missing.");
+    }
+
+    /** Reads an object in ranges, so that a failed request repeats little. */
+    InputStream open(String name) {
+        return new InputStream() {
+            private ByteArrayInputStream range = new ByteArrayInputStream(new byte[0]);
+            private long offset;
+
+            private InputStream current() throws IOException {
+                if (range.available() == 0 && offset % READ_BYTES == 0) {
+                    range = new ByteArrayInputStream(readRange(name, offset, READ_BYTES));
+                    offset += range.available();
+                }
+                return range;
+            }
+
+            @Override
+            public int read() throws IOException {
+                return current().read();
+            }
+
+            @Override
+            public int read(byte[] bytes, int start, int length) throws IOException {
+                return current().read(bytes, start, length);
+            }
+        };
+    }
+}

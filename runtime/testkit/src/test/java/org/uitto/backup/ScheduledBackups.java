@@ -1,0 +1,256 @@
+package org.uitto.backup;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.Behavior;
+import org.uitto.backup.internal.BackupHost;
+import org.uitto.backup.internal.BackupSettings;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.entity.SimulatedEntityType;
+import org.uitto.log.GroupIdentity;
+import org.uitto.log.NodeId;
+import org.uitto.testkit.World;
+
+/**
+ * Runs the production {@link BackupAgent} against a {@link DiaryCluster} in virtual time, and compares restored points with the acknowledged
+ * writes. The lease, the time of day and the bucket are simulated.
+ */
+final class ScheduledBackups implements BackupHost, BackupHost.Lease {
+    /** A write, or an erasure if the line is empty. */
+    private record Change(String type, String id, String line, Instant start, CompletableFuture<Instant> end) {}
+
+    final World world = World.ofSeed(1);
+    final MemoryStore store = new MemoryStore();
+    final DiaryCluster cluster;
+    final BackupSettings settings;
+    long uploadBytesPerSecond = Long.MAX_VALUE;
+    Duration clockError = Duration.ZERO;
+
+    private final Path folder;
+    private final List<Change> changes = new ArrayList<>();
+    private BackupAgent agent;
+    private Cancellable watch;
+    private Cancellable load = Cancellable.alreadyCancelled();
+    private boolean isHeld;
+
+    ScheduledBackups(Path folder, int nodeCount, String overrides) {
+        this.folder = folder;
+        this.cluster = new DiaryCluster(
+                world,
+                nodeCount,
+                "uitto.backup { location = \"s3://bucket/shop\", work-directory = \"" + folder + "\" }\n" + overrides);
+        this.settings = BackupSettings.of(cluster.actors.settings().config()).orElseThrow();
+        this.agent = newAgent();
+        this.watch = agent.watchProgress();
+    }
+
+    private BackupAgent newAgent() {
+        return new BackupAgent(
+                new BackupSetup(
+                        cluster.actors,
+                        cluster.platform,
+                        cluster.client.operations().backups().cluster(),
+                        this,
+                        settings,
+                        store),
+                task -> world.after(
+                        Duration.ofSeconds(folder.resolve("upload-" + node() + ".uitto.uploading")
+                                        .toFile()
+                                        .length()
+                                / uploadBytesPerSecond),
+                        task),
+                () -> CompletableFuture.completedFuture(List.of()));
+    }
+
+    /** Restarts the nodes and the agent. */
+    void deploy(String... types) {
+        stopLoad();
+        cluster.release(types);
+        watch.cancel();
+        isHeld = false;
+        agent = newAgent();
+        watch = agent.watchProgress();
+    }
+
+    BackupStatus status() {
+        return BackupStatus.of(List.of(agent.report())).orElseThrow();
+    }
+
+    void run(Duration time) {
+        runUntil(() -> false, time);
+    }
+
+    boolean runUntil(BooleanSupplier isDone, Duration limit) {
+        for (long end = world.nowNanos() + limit.toNanos(); world.nowNanos() < end && !isDone.getAsBoolean(); ) {
+            world.runFor(Duration.ofNanos(agent.step()));
+        }
+        return isDone.getAsBoolean();
+    }
+
+    /** Returns a point with all earlier writes, which must come within two intervals. */
+    RestorePoint awaitPoint() {
+        Instant start = now();
+        Duration limit = settings.interval().multipliedBy(2);
+        assertTrue(
+                runUntil(() -> status().lastPoint().filter(start::isBefore).isPresent(), limit)
+                        && now().isBefore(start.plus(limit).plus(settings.interval())),
+                () -> status().toString());
+        return store.newest();
+    }
+
+    /** Returns a text that occurs only in this line. */
+    String write(String type, String id, int lengthBytes) {
+        String marker = submit(type, id, lengthBytes);
+        cluster.platform.join(changes.get(changes.size() - 1).end());
+        return marker;
+    }
+
+    private String submit(String type, String id, int lengthBytes) {
+        String marker = "line-" + changes.size() + "-";
+        String line = marker + "x".repeat(lengthBytes);
+        record(type, id, line, cluster.write(type, id, line));
+        return marker;
+    }
+
+    private void record(String type, String id, String line, CompletionStage<?> reply) {
+        changes.add(new Change(
+                type,
+                id,
+                line,
+                now(),
+                CompletionStageConverter.direct(reply).thenApply(done -> now()).toCompletableFuture()));
+    }
+
+    /** Waits until the entity has left the disks. */
+    void erase(String type, String id) {
+        SimulatedEntityType<?> entities = cluster.type(type);
+        record(type, id, "", entities.erasure().erase(entities.typeKey(), id, DiaryCluster.TIMEOUT));
+        cluster.platform.join(changes.get(changes.size() - 1).end());
+        assertTrue(cluster.platform
+                .join(entities.erasure().awaitCompletion(entities.typeKey(), id, DiaryCluster.TIMEOUT))
+                .isComplete());
+    }
+
+    void startLoad(Duration period, int lengthBytes, String... types) {
+        stopLoad();
+        load = cluster.actors
+                .scheduler()
+                .scheduleWithFixedDelay(
+                        period,
+                        period,
+                        () -> Stream.of(types).forEach(type -> submit(type, "e" + changes.size() % 3, lengthBytes)),
+                        cluster.actors.executionContext());
+    }
+
+    void stopLoad() {
+        load.cancel();
+        world.runFor(Duration.ZERO);
+        changes.forEach(change -> cluster.platform.join(change.end()));
+    }
+
+    BackupChain download(RestorePoint point) throws IOException {
+        return BackupChain.endingWith(
+                Files.createTempDirectory(folder, "download").resolve(point.name()),
+                new ChainFiles(),
+                file -> Files.write(file, store.bytesOf(String.valueOf(file.getFileName()))));
+    }
+
+    /** Restores a point into another simulation. The {@code types} must have exactly the states and events of an instant within its cut. */
+    DiaryCluster assertRestores(RestorePoint point, String... types) throws IOException {
+        DiaryCluster restored = new DiaryCluster(World.ofSeed(2), 1, "");
+        Config node = ConfigFactory.parseString(
+                        "uitto { node = n1, members.n1 = \"n1:1\", backup.restore-partial = on }")
+                .withFallback(restored.actors.settings().config());
+        Restore.through(
+                restored.actors,
+                node,
+                download(point),
+                () -> restored.world().disks().of(new NodeId("n1")).storeFiles());
+        restored.release(types);
+        for (String type : types) {
+            Map<String, List<String>> actual = restored.linesOf(type);
+            Map<String, List<String>> expected = new TreeMap<>();
+            for (Change change :
+                    changes.stream().filter(each -> each.type().equals(type)).toList()) {
+                boolean isOptional = !change.end().getNow(Instant.MAX).isBefore(point.time());
+                if (change.start().isAfter(point.time().plus(point.cutDuration()))
+                        || (isOptional && expected.equals(actual))) {
+                    break;
+                } else if (change.line().isEmpty()) {
+                    expected.remove(change.id());
+                } else {
+                    expected.computeIfAbsent(change.id(), added -> new ArrayList<>())
+                            .add(change.line());
+                }
+            }
+            assertTrue(
+                    expected.equals(actual),
+                    () -> type + " in " + point + " has " + counts(actual) + " instead of " + counts(expected));
+        }
+        return restored;
+    }
+
+    private static List<String> counts(Map<String, List<String>> lines) {
+        return lines.entrySet().stream()
+                .map(entity -> entity.getKey() + ": " + entity.getValue().size())
+                .toList();
+    }
+
+    @Override
+    public String node() {
+        return "n1";
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.ofEpochMilli(cluster.platform.currentTimeMillis()).plus(clockError);
+    }
+
+    @Override
+    public Optional<Lease> openLease() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public Optional<GroupIdentity> identity() {
+        return Optional.of(new GroupIdentity(1));
+    }
+
+    @Override
+    public <T> void spawn(Behavior<T> behavior, String name) {
+        throw new UnsupportedOperationException("The test asks the agent directly");
+    }
+
+    @Override
+    public CompletionStage<Boolean> acquire() {
+        isHeld = true;
+        return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
+    public boolean isHeld() {
+        return isHeld;
+    }
+
+    @Override
+    public void release() {
+        isHeld = false;
+    }
+}

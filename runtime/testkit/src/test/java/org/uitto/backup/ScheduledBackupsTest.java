@@ -1,0 +1,280 @@
+package org.uitto.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+
+/** Tests the cost of continuous backups, and their recovery from single faults, in virtual time. */
+@Tag("thorough")
+class ScheduledBackupsTest {
+    private static final String SHORT_RETENTION = "uitto.backup.retention = 20 m";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private ScheduledBackups start(int nodeCount, String settings, String... types) {
+        ScheduledBackups backups = new ScheduledBackups(folder, nodeCount, settings);
+        backups.deploy(types);
+        backups.awaitPoint();
+        return backups;
+    }
+
+    /** Writes lines, of which 100 are more than a log holds, and returns the first. */
+    private static String write(ScheduledBackups backups, String type, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> backups.write(type, "e", 1_000))
+                .toList()
+                .get(0);
+    }
+
+    @Test
+    void aChainHasEachEventOnceDespiteSnapshotsErasuresAndRestarts() throws IOException {
+        ScheduledBackups backups = start(1, "", "Order");
+        String secret = backups.write("Order", "victim", 100);
+        List<String> markers = new ArrayList<>();
+        for (int count : List.of(20, 20, 100, 20, 100, 20, 20, 20)) {
+            markers.add(write(backups, "Order", count));
+            backups.awaitPoint();
+            backups.deploy("Order");
+        }
+        backups.erase("Order", "victim");
+        RestorePoint point = backups.awaitPoint();
+
+        assertTrue(point.bytes() < 10_000, point::toString);
+        markers.forEach(marker -> assertEquals(1, backups.store.countObjectsWith(marker), marker));
+        DiaryCluster restored = backups.assertRestores(point, "Order");
+        restored.world().runFor(Duration.ofMinutes(2));
+        assertFalse(restored.world()
+                .disks()
+                .of(new NodeId("n1"))
+                .contents(restored.actors)
+                .contains(secret));
+    }
+
+    @Test
+    void anIncrementWithSnapshotsRepeatsNoEntry() throws IOException {
+        ScheduledBackups backups = start(1, "", "Order");
+        for (int i = 0; i < 5; i++) {
+            write(backups, "Order", 17);
+            backups.awaitPoint();
+        }
+        RestorePoint base = backups.store.newest();
+        BackupChain chain = backups.download(base);
+        BackupSummary.Contents contents =
+                BackupSummary.contentsOf(chain.files().get(chain.files().size() - 1));
+        PointPlan plan = new PointPlan(
+                Optional.of(new BackupLabel.Before(contents.summary().label().id(), base.name())),
+                Optional.of(contents),
+                PointPlan.Kind.WITH_SNAPSHOTS,
+                0,
+                Set.of(),
+                () -> false,
+                () -> {});
+        Path file = folder.resolve("snapshots");
+        DiaryCluster cluster = backups.cluster;
+
+        BackupJob.Result result = new BackupJob(
+                        cluster.actors,
+                        cluster.platform,
+                        cluster.client.operations().backups().cluster(),
+                        new Backups.Wanted(List.of(), file, Optional.empty(), DiaryCluster.TIMEOUT),
+                        new ChainFiles(),
+                        Optional.of(plan))
+                .run(new LastCopyWriter(new PointReader("", backups.store, () -> {}), cluster.actors.log()));
+
+        RestorePoint point = new RestorePoint(base.sequence() + 1, 1, backups.now(), Duration.ZERO, Files.size(file));
+        assertTrue(
+                result.contents().summary().groups().get(0).snapshotBytes() > 0 && point.bytes() < 10_000,
+                result::toString);
+        backups.store.create(point.name(), file);
+        write(backups, "Order", 100);
+        backups.assertRestores(point, "Order");
+        backups.assertRestores(backups.awaitPoint(), "Order");
+    }
+
+    @Test
+    void writesOnlyTheEarlierFormatBeforeAnUpgrade() throws IOException {
+        ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
+        backups.cluster.settings().initialVersion(ProtocolVersion.FIFTH);
+        backups.deploy("Order", "Coupon");
+        write(backups, "Coupon", 100);
+        for (int count : List.of(10, 100, 10)) {
+            write(backups, "Order", count);
+            backups.awaitPoint();
+            backups.deploy("Order");
+        }
+
+        for (Path file : backups.download(backups.store.newest()).files()) {
+            BackupReader.read(file, new BackupReader.Visitor() {
+                @Override
+                public void next(BackupReader.Place place) {
+                    assertTrue(place.kind() <= BackupFormat.TAIL);
+                }
+            });
+        }
+        backups.assertRestores(backups.store.newest(), "Order", "Coupon");
+    }
+
+    @Test
+    void aSlowUploadRepeatsNeitherEventsNorTheState() throws IOException {
+        ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
+        backups.deploy("Order");
+        String marker = backups.write("Order", "idle", 10);
+        IntStream.range(0, 400).forEach(i -> backups.write("Order", "large" + i, 1_000));
+        backups.uploadBytesPerSecond = 3_000;
+        backups.startLoad(Duration.ofSeconds(1), 1_000, "Order");
+
+        backups.run(Duration.ofMinutes(12));
+
+        assertEquals(1, backups.store.countObjectsWith(marker));
+        backups.assertRestores(backups.awaitPoint(), "Order");
+    }
+
+    @Test
+    void makesPointsWithANodeDownAndLogsThatAreCompactedBeforeTheCut() throws IOException {
+        ScheduledBackups backups = start(3, "uitto.backup.interval = 5 s", "Order", "Coupon");
+        backups.world.node(new NodeId("n1")).kill();
+        backups.run(Duration.ofSeconds(15));
+        backups.startLoad(Duration.ofMillis(50), 10_000, "Order");
+
+        for (int i = 0; i < 3; i++) {
+            backups.awaitPoint();
+        }
+
+        assertEquals(List.of(), backups.status().omitted());
+        backups.assertRestores(backups.store.newest(), "Order");
+    }
+
+    @Test
+    void neitherANodeWithoutAGroupNorAGroupWithoutALeaderDelaysThePoints() throws IOException {
+        ScheduledBackups backups = start(3, "uitto.backup.interval = 2 s", "Order", "Coupon");
+        write(backups, "Coupon", 3);
+        for (String node : List.of("n1", "n2")) {
+            backups.cluster.restart(new NodeId(node), "Order");
+            backups.run(Duration.ofSeconds(30));
+            write(backups, "Order", 3);
+            long first = backups.awaitPoint().sequence();
+
+            backups.run(Duration.ofSeconds(20));
+
+            assertTrue(backups.store.newest().sequence() - first >= 8, backups.store.points()::toString);
+            assertEquals(
+                    node.equals("n1") ? List.of() : List.of("entities-Coupon"),
+                    backups.status().omitted());
+        }
+        backups.assertRestores(backups.store.newest(), "Order", "Coupon");
+    }
+
+    @Test
+    void aFullBackupToAFileNamesAStoredType() {
+        ScheduledBackups backups = start(1, "", "Order", "Invoice");
+        write(backups, "Invoice", 1);
+        backups.deploy("Order");
+
+        BackupReport report = backups.cluster.platform.join(backups.cluster
+                .client
+                .operations()
+                .backups()
+                .make(new Backups.Wanted(List.of(), folder.resolve("full"), Optional.empty(), DiaryCluster.TIMEOUT)));
+
+        assertEquals(Set.of("entities-Invoice"), report.failed().keySet());
+        String refusal = String.valueOf(assertThrows(
+                        UnusableBackupException.class,
+                        () -> RestoreChoice.USUAL.requireComplete(BackupChain.endingWith(report.file())))
+                .getMessage());
+        assertTrue(refusal.contains("It lacks [entities-Invoice], which would start empty"), refusal);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theLastCopyOfAGroupSurvivesACorruptFullBackup(int diskStoreChance) throws IOException {
+        ScheduledBackups backups = new ScheduledBackups(folder, 1, SHORT_RETENTION);
+        backups.cluster.settings().diskStoreChance(diskStoreChance);
+        backups.deploy("Order", "Coupon");
+        for (int count : List.of(10, 100, 10)) {
+            write(backups, "Coupon", count);
+            backups.awaitPoint();
+        }
+        backups.deploy("Order");
+        backups.run(Duration.ofMinutes(7));
+
+        backups.store.corrupt(backups.store.newestFull());
+        backups.run(Duration.ofMinutes(2));
+
+        backups.assertRestores(backups.awaitPoint(), "Coupon");
+    }
+
+    @Test
+    void expiryWithoutUploadsKeepsTheLastIntactFullBackup() throws IOException {
+        ScheduledBackups backups = start(1, SHORT_RETENTION, "Order");
+        write(backups, "Order", 1);
+        backups.run(Duration.ofMinutes(18));
+        List<RestorePoint> full =
+                backups.store.points().stream().filter(RestorePoint::isFull).toList();
+        backups.store.quotaBytes = 0;
+        backups.store.corrupt(backups.store.newestFull());
+
+        backups.run(Duration.ofMinutes(40));
+
+        assertEquals(full.get(full.size() - 2), backups.store.points().get(0));
+        backups.assertRestores(backups.store.points().get(0), "Order");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"365, false", "365, true", "-365, false", "-365, true"})
+    void aWrongClockNeitherExpiresOtherPointsNorKeepsItsOwn(int days, boolean restarts) {
+        ScheduledBackups backups = start(1, SHORT_RETENTION, "Order");
+        backups.run(Duration.ofMinutes(7));
+        List<RestorePoint> before = backups.store.points();
+
+        for (Duration error : List.of(Duration.ofDays(days), Duration.ZERO)) {
+            backups.clockError = error;
+            if (restarts) {
+                backups.deploy("Order");
+            }
+            backups.run(Duration.ofMinutes(6));
+            assertTrue(backups.store.points().containsAll(before));
+        }
+        long sequence = backups.store.newest().sequence();
+        backups.run(Duration.between(backups.now(), backups.status().expiry()));
+
+        assertTrue(backups.store.points().get(0).sequence() > sequence);
+    }
+
+    @Test
+    void aNodeWithoutProgressGivesUpTheLeaseAndSaysSo() {
+        ScheduledBackups backups = start(1, "", "Order");
+        List<BackupStatus> seen = new ArrayList<>();
+        backups.store.beforeUpload = () -> {
+            backups.store.beforeUpload = () -> {};
+            backups.cluster.platform.sleep(Duration.ofMinutes(6));
+            seen.add(backups.status());
+        };
+
+        backups.run(Duration.ofMinutes(8));
+
+        assertEquals(Optional.empty(), seen.get(0).node());
+        assertTrue(seen.get(0).errors().toString().contains("no progress for 300 s"), seen::toString);
+        backups.awaitPoint();
+        assertEquals(List.of(), backups.status().errors());
+    }
+}

@@ -9,10 +9,12 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
+import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
@@ -41,6 +43,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
     private final SchemaCollector.Handle handle;
     private final ReadContext context;
     private final ReadPlanCache plans;
+    private final @Nullable MigrationObserver migrations;
 
     RecordSerializer(Class<?> type, UittoKryo kryo) {
         this.type = type;
@@ -75,6 +78,9 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         }
         this.handle = new SchemaCollector.Handle(schema);
         this.plans = kryo.newPlans(type, schema);
+        this.migrations = schema == null || id < RegisteredType.FIRST_USER_ID
+                ? null
+                : new MigrationObserver(type, schema, fields, this::construct, kryo);
     }
 
     private static List<FieldSchema> parts(Class<?> type, RegistrationTable table) {
@@ -110,13 +116,22 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
     @Override
     public Record read(Kryo kryo, Input input, Class<? extends Record> same) {
         SchemaFieldMapping plan = plans.next();
+        List<FieldSchema> dropped = plan == null || plan.isSame() ? List.of() : new ArrayList<>();
         Object[] values;
         if (plan == null) {
             values = readInOrder(kryo, input, input.readVarInt(true));
         } else {
             plan.readHeader(input);
-            values = plan.isSame() ? readInOrder(kryo, input, fields.length) : readByName(kryo, input, plan);
+            values = plan.isSame() ? readInOrder(kryo, input, fields.length) : readByName(kryo, input, plan, dropped);
         }
+        Record record = construct(values);
+        if (migrations != null && plan != null && context.isTolerant()) {
+            migrations.onRead(record, values, plan.written(), dropped);
+        }
+        return record;
+    }
+
+    private Record construct(Object[] values) {
         try {
             return (Record) (Object) constructor.invokeExact(values);
         } catch (Throwable thrown) {
@@ -148,7 +163,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         return values;
     }
 
-    private Object[] readByName(Kryo kryo, Input input, SchemaFieldMapping plan) {
+    private Object[] readByName(Kryo kryo, Input input, SchemaFieldMapping plan, List<FieldSchema> dropped) {
         Object[] values = new Object[fields.length];
         for (int i = 0; i < fields.length; i++) {
             values[i] = fields[i].absent();
@@ -159,6 +174,8 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
                 Object value = plan.read(i, (UittoKryo) kryo, input);
                 if (plan.target(i) != SchemaFieldMapping.SKIPPED) {
                     values[plan.target(i)] = value;
+                } else if (value != null) {
+                    dropped.add(part);
                 }
             } catch (RuntimeException e) {
                 throw traced(e, part.name());

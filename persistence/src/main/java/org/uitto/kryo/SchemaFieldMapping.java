@@ -127,16 +127,22 @@ final class SchemaFieldMapping {
                 && stored.kind() == own.parts().get(step.target).kind();
     }
 
-    /** Reads the {@code i}th written field for its {@linkplain #target target}; or skips it, and reports that if it loses a value. */
+    /**
+     * Reads the {@code i}th written field for its {@linkplain #target target}; or skips it, and reports that if it loses a value.
+     *
+     * @return for a skipped field, its schema; or null if it had its default
+     */
     @Nullable
     Object read(int i, UittoKryo kryo, Input input) {
         FieldSchema stored = written.parts().get(i);
         Step step = steps.get(i);
         if (step.conversion == null) {
-            if (!kryo.skipper().skip(kryo, input, stored) && step.omission != null) {
+            if (kryo.skipper().skip(kryo, input, stored)) {
+                return null;
+            } else if (step.omission != null) {
                 kryo.readContext().reportOmission(step.omission);
             }
-            return null;
+            return stored;
         }
         Object value = RecordField.read(stored.kind(), kryo, input);
         if (!step.conversion.accepts(value)) {

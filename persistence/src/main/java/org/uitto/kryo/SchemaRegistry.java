@@ -31,6 +31,7 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
     private final Set<Integer> described = ConcurrentHashMap.newKeySet();
 
     private final Consumer<Class<?>> describer;
+    private volatile boolean hasRemovedFields;
 
     /** @param describer creates the serializer of a class, which declares its schema here */
     SchemaRegistry(RegistrationTable table, Consumer<Class<?>> describer) {
@@ -81,6 +82,11 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
         return declared != null && List.of(declared.value()).contains(field);
     }
 
+    @Override
+    public boolean hasRemovedFields() {
+        return hasRemovedFields;
+    }
+
     /** Returns the id of a class; 0 if it has none. */
     int idOf(Class<?> type) {
         RegisteredType registered = table.of(type);
@@ -120,6 +126,9 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
         Removed removed = type.getAnnotation(Removed.class);
         return local.computeIfAbsent(registered.id(), id -> {
             List<String> names = new ArrayList<>(removed == null ? List.of() : List.of(removed.value()));
+            if (removed != null && id >= RegisteredType.FIRST_USER_ID) {
+                hasRemovedFields = true;
+            }
             names.addAll(versionMarkersOf(type));
             if (registered.isNamed()) {
                 names.add(registered.nameCheck());

@@ -72,7 +72,11 @@ public final class StoredValue {
         GuardedInput guarded = (GuardedInput) input;
         guarded.startCapture();
         try {
-            return RestingValue.read(kryo, input);
+            RestingValue value = RestingValue.read(kryo, input);
+            if (writtenAs.isEmpty()) {
+                new StoredValue(guarded.captured(), writtenAs).reportHiddenChange(value, own);
+            }
+            return value;
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e);
             guarded.rewindCapture();
@@ -130,11 +134,26 @@ public final class StoredValue {
      * @param kept receives the classes whose other versions must stay
      */
     public @Nullable RestingValue rewrite(KryoCodec codec, Set<String> rewritten, Set<String> kept) {
-        VersionDifferences<Omission> differences = new VersionDifferences<>();
+        return rewrite(codec, rewritten, kept, new VersionDifferences<>(), error -> {});
+    }
+
+    /**
+     * Like {@link #rewrite(KryoCodec, Set, Set)}, with the reasons why a value is kept.
+     *
+     * @param differences must be empty; receives how the value differs from the classes
+     * @param unreadable receives the error if the classes cannot read the value
+     */
+    public @Nullable RestingValue rewrite(
+            KryoCodec codec,
+            Set<String> rewritten,
+            Set<String> kept,
+            VersionDifferences<Omission> differences,
+            Consumer<String> unreadable) {
         RestingValue current;
         try {
             current = codec.rest(value(codec, differences));
         } catch (KryoSerializationException e) {
+            unreadable.accept(className(codec) + ": " + e.getMessage());
             kept.addAll(namesIn(differences, codec));
             return null;
         }
@@ -150,6 +169,18 @@ public final class StoredValue {
         }
         rewritten.addAll(equals(of(current)) ? differences.classNames() : namesIn(differences, codec));
         return current;
+    }
+
+    /** Reports a value that another serializer now writes with other fields, but with the same manifest. */
+    private void reportHiddenChange(RestingValue current, UittoKryo kryo) {
+        KryoCodec codec = kryo.codec();
+        VersionListener<Omission> listener = kryo.readContext().versionListener();
+        if (codec != null
+                && listener != null
+                && current.lengthBytes() != bytes.length
+                && className(codec).equals(of(current).className(codec))) {
+            listener.onOtherVersion(className(codec), changeTo(of(current), codec) == Change.LOSS);
+        }
     }
 
     private enum Change {

@@ -20,6 +20,7 @@ import org.uitto.role.GroupStatus;
  *     its own node
  * @param oldVersions the classes of which it stores an old version
  * @param views the views of its entities
+ * @param release what the release of the application on its node cannot read
  */
 public record ReplicaStatus(
         GroupStatus group,
@@ -30,11 +31,36 @@ public record ReplicaStatus(
         FailedEntities failedEntities,
         Optional<String> memoryLimit,
         OldVersions oldVersions,
-        List<ViewStatus> views)
+        List<ViewStatus> views,
+        ReleaseStatus release)
         implements NoSerializationVerificationNeeded, DeadLetterSuppression {
     /** Copies the list. */
     public ReplicaStatus {
         views = List.copyOf(views);
+    }
+
+    /** Creates a status of a replica that can read all its data. */
+    public ReplicaStatus(
+            GroupStatus group,
+            long appliedIndex,
+            boolean snapshotUnderWay,
+            int sessionCount,
+            String stateDigest,
+            FailedEntities failedEntities,
+            Optional<String> memoryLimit,
+            OldVersions oldVersions,
+            List<ViewStatus> views) {
+        this(
+                group,
+                appliedIndex,
+                snapshotUnderWay,
+                sessionCount,
+                stateDigest,
+                failedEntities,
+                memoryLimit,
+                oldVersions,
+                views,
+                ReleaseStatus.COMPATIBLE);
     }
 
     /** Creates a status of a replica without views. */
@@ -106,7 +132,8 @@ public record ReplicaStatus(
                 failedEntities,
                 memoryLimit,
                 oldVersions,
-                views);
+                views,
+                release);
     }
 
     /** Returns a copy with the given state checksum. */
@@ -120,6 +147,7 @@ public record ReplicaStatus(
                 failedEntities,
                 memoryLimit,
                 oldVersions,
-                views);
+                views,
+                release);
     }
 }

@@ -44,6 +44,13 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
         return List.of(VERSION + version, OLDEST_READABLE + oldestReadable);
     }
 
+    /** Returns the fields that are declared as removed, without the markers that are stored with them. */
+    public List<String> removedFields() {
+        return removed.stream()
+                .filter(name -> name.compareTo(" ") > 0 && name.codePoints().allMatch(Character::isJavaIdentifierPart))
+                .toList();
+    }
+
     /** Returns the version that the class has declared; 1 by default. */
     public int version() {
         return numberAfter(VERSION);

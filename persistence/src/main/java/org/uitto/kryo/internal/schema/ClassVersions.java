@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import org.uitto.kryo.internal.RecordMigration;
+import org.uitto.kryo.internal.RecordAnalysis;
 
 /**
  * The versions of the application's classes that have read older data, in this release or an earlier one. If the code of such a version may
@@ -30,16 +30,12 @@ public final class ClassVersions {
     private static final byte READING = 0;
     private static final byte MANIFEST = 1;
 
-    /** A version of a class, another one that has read it, and the fields that the code of that one may have filled from others. */
-    private record Reading(ClassSchema written, ClassSchema reader, RecordMigration migration) {
-        /** Returns the reading by a version of which only the schema is known. */
-        static Reading ofUnknownCode(ClassSchema written, ClassSchema reader) {
-            Set<String> all = reader.form() == ClassSchema.Form.RECORD
-                    ? reader.parts().stream().map(FieldSchema::name).collect(Collectors.toSet())
-                    : Set.of();
-            return new Reading(written, reader, new RecordMigration(all, all));
+    private static final ClassValue<Boolean> MAY_MIGRATE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return type.isRecord() && !RecordAnalysis.keepsComponents(type);
         }
-    }
+    };
 
     private final LocalClasses registry;
     private final Set<Reading> readings = new CopyOnWriteArraySet<>();
@@ -57,6 +53,8 @@ public final class ClassVersions {
 
         String nameOf(int id);
 
+        boolean hasRemovedFields();
+
         /** Returns whether the class with this id declares that no field was filled from a removed one. */
         boolean isRemovedWithoutMigration(int id, String field);
 
@@ -68,10 +66,38 @@ public final class ClassVersions {
         this.registry = registry;
     }
 
-    /** Records that the local version of a class, {@code own}, has read another. */
+    /** Returns false if a class has no code that could change a value while it is read. */
+    public static boolean mayMigrate(Class<?> type) {
+        return MAY_MIGRATE.get(type);
+    }
+
+    /** Records that the local version of a class, {@code own}, reads another. If it has code, only {@link #add(Reading)} tells what that does. */
     public void add(ClassSchema written, ClassSchema own) {
-        Class<?> type = Objects.requireNonNull(registry.classOf(own.id()));
-        readings.add(new Reading(written, own, RecordMigration.of(type)));
+        if (!mayMigrate(Objects.requireNonNull(registry.classOf(own.id())))) {
+            add(new Reading(written, own, Set.of(), Set.of(), Set.of()));
+        }
+    }
+
+    public void add(Reading observed) {
+        readings.add(observed);
+    }
+
+    /** Returns the migrations that some values with this schema have needed, and others not. */
+    public List<Reading> migrationsOfValues(ClassSchema written) {
+        return readings.stream()
+                .filter(each -> each.written().equals(written) && each.fillsStoredField())
+                .toList();
+    }
+
+    /** Returns a key for each of {@code schemas} that is another version of a local class. */
+    public Set<String> oldSchemasIn(List<ClassSchema> schemas) {
+        return schemas.stream()
+                .filter(schema -> {
+                    ClassSchema own = registry.local(schema.id());
+                    return own != null && isOtherVersion(own, schema);
+                })
+                .map(Reading::keyOf)
+                .collect(Collectors.toSet());
     }
 
     public void addMigratedManifest(String manifest) {
@@ -124,7 +150,7 @@ public final class ClassVersions {
                 if (versions.subList(j + 1, versions.size()).stream()
                         .anyMatch(later -> missingMigration(reading, later).isPresent())) {
                     ignore(reading, own);
-                } else if (isOtherVersion(reading.reader, written)) {
+                } else if (isOtherVersion(reading.reader(), written)) {
                     readings.add(reading);
                 }
             }
@@ -133,7 +159,9 @@ public final class ClassVersions {
 
     /** Returns whether {@code reader} has recorded what its code does with the data of {@code written}. */
     private boolean isRecorded(ClassSchema written, ClassSchema reader) {
-        return readings.stream().anyMatch(known -> known.written.equals(written) && known.reader.equals(reader));
+        return readings.stream()
+                .anyMatch(known ->
+                        known.written().equals(written) && known.reader().equals(reader));
     }
 
     private void ignore(Reading reading, ClassSchema own) {
@@ -142,6 +170,17 @@ public final class ClassVersions {
                     .ifPresent(problem -> LoggerFactory.getLogger(ClassVersions.class)
                             .warn("If the disk store still has such a state, it is read with a default: {}", problem));
         }
+    }
+
+    /** Returns whether any class of the application that has been used declares a field as removed. */
+    public boolean hasRemovedFields() {
+        return registry.hasRemovedFields();
+    }
+
+    /** Returns the fields that the application's class with this id declares as removed. */
+    public List<String> removedFieldsOf(int id) {
+        ClassSchema own = id < RegisteredType.FIRST_USER_ID ? null : registry.local(id);
+        return own == null ? List.of() : own.removedFields();
     }
 
     /** Returns whether the local class with this id declares a field as removed. */
@@ -192,8 +231,10 @@ public final class ClassVersions {
 
     private Optional<String> missingMigration(Set<Reading> known, IntFunction<@Nullable ClassSchema> writtenAs) {
         for (Reading reading : known) {
-            ClassSchema own = registry.local(reading.written.id());
-            Optional<String> problem = own != null && reading.written.equals(writtenAs.apply(reading.written.id()))
+            ClassSchema own = registry.local(reading.written().id());
+            Optional<String> problem = own != null
+                            && reading.written()
+                                    .equals(writtenAs.apply(reading.written().id()))
                     ? missingMigration(reading, own)
                     : Optional.empty();
             if (problem.isPresent()) {
@@ -205,43 +246,44 @@ public final class ClassVersions {
 
     /** Describes the field that the earlier reader may have filled, and that {@code own} cannot fill. */
     private Optional<String> missingMigration(Reading reading, ClassSchema own) {
-        List<FieldSchema> targets = addedFields(reading.written, reading.reader)
-                .filter(field -> reading.migration.outputs().contains(field.name()))
+        List<FieldSchema> targets = addedFields(reading.written(), reading.reader())
+                .filter(field -> reading.outputs().contains(field.name()))
                 .toList();
         Optional<FieldSchema> unfilled = targets.stream()
                 .filter(field -> isNoLongerFilled(field, reading, own))
                 .findFirst();
-        Optional<FieldSchema> source = reading.written.parts().stream()
-                .filter(field -> (unfilled.isPresent() || !has(own, field))
-                        && reading.reader.parts().stream()
-                                .anyMatch(same -> same.isSameField(field)
-                                        && reading.migration.inputs().contains(same.name())))
+        Optional<FieldSchema> source = reading.written().parts().stream()
+                .filter(field -> (unfilled.isPresent() || !has(own, field)) && reading.hasInput(field))
                 .filter(field -> !registry.isRemovedWithoutMigration(own.id(), field.name()))
                 .min(Comparator.comparing(field -> has(own, field))); // A removed field is the likelier source.
         Optional<FieldSchema> target = unfilled.or(() -> targets.stream().findFirst());
         if (source.isEmpty()
                 || target.isEmpty()
-                || addedFields(reading.written, own).findAny().isEmpty()) {
+                || addedFields(reading.written(), own).findAny().isEmpty()) {
             return Optional.empty();
         }
         return Optional.of("it was stored before " + registry.nameOf(own.id()) + " had the field "
                 + target.get().name()
                 + ", which an earlier release may have filled from "
                 + source.get().name()
-                + ". Restore the field " + source.get().name()
+                + ". " + remedy(source.get().name()));
+    }
+
+    /** Returns what to do about data that still needs a migration from the field {@code source}. */
+    public static String remedy(String source) {
+        return "Restore the field " + source
                 + " and that code until \"uitto status\" shows no old version of the class. If no field was filled from it,"
-                + " annotate the class with @NotMigrated(\"" + source.get().name() + "\") instead;"
-                + " see docs/guide/schema-evolution.md");
+                + " annotate the class with @NotMigrated(\"" + source
+                + "\") instead; see docs/guide/schema-evolution.md";
     }
 
     /** Returns whether the local class has kept a field, but not the code that is known to have filled it. */
     private boolean isNoLongerFilled(FieldSchema field, Reading reading, ClassSchema own) {
         Class<?> type = registry.classOf(own.id());
         return type != null
-                && !reading.equals(Reading.ofUnknownCode(reading.written, reading.reader))
-                && own.parts().stream()
-                        .anyMatch(same -> same.isSameField(field)
-                                && !RecordMigration.of(type).outputs().contains(same.name()));
+                && !reading.equals(Reading.ofUnknownCode(reading.written(), reading.reader()))
+                && has(own, field)
+                && !mayMigrate(type);
     }
 
     private static Stream<FieldSchema> addedFields(ClassSchema before, ClassSchema after) {
@@ -281,12 +323,7 @@ public final class ClassVersions {
         Output output = new Output(64, -1);
         for (Reading reading : readings) {
             output.writeByte(READING);
-            reading.written.write(output);
-            reading.reader.write(output);
-            FieldSchema.writeNames(
-                    output, reading.migration.inputs().stream().sorted().toList());
-            FieldSchema.writeNames(
-                    output, reading.migration.outputs().stream().sorted().toList());
+            reading.write(output);
         }
         for (String manifest : migratedManifests) {
             output.writeByte(MANIFEST);
@@ -301,11 +338,7 @@ public final class ClassVersions {
             if (input.readByte() == MANIFEST) {
                 migratedManifests.add(input.readString());
             } else {
-                readings.add(new Reading(
-                        ClassSchema.read(input),
-                        ClassSchema.read(input),
-                        new RecordMigration(
-                                Set.copyOf(FieldSchema.readNames(input)), Set.copyOf(FieldSchema.readNames(input)))));
+                readings.add(Reading.read(input));
             }
         }
     }

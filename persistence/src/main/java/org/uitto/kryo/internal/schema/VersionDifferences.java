@@ -36,6 +36,11 @@ public final class VersionDifferences<Skipped> implements VersionListener<Skippe
         return hasNewer || !omissions.isEmpty();
     }
 
+    /** Returns whether a value that the classes have no field for was skipped. */
+    public synchronized boolean hasOmissions() {
+        return !omissions.isEmpty();
+    }
+
     /** Passes everything to {@code target}, and forgets it. */
     public synchronized void drainTo(VersionListener<Skipped> target) {
         if (!omissions.isEmpty() || !classNames.isEmpty()) {

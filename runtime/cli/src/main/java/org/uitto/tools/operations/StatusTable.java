@@ -49,6 +49,7 @@ final class StatusTable {
         lines.addAll(problems);
         lines.addAll(view.advice());
         lines.addAll(oldVersions(view));
+        lines.addAll(incompatibilities(view));
         return lines;
     }
 
@@ -69,6 +70,21 @@ final class StatusTable {
                         .collect(Collectors.joining("; "))
                 + ". Keep the code that reads it."));
         return lines;
+    }
+
+    private static List<String> incompatibilities(ClusterView view) {
+        Map<String, List<Replica>> byText = new TreeMap<>();
+        for (Replica replica : view.replicas()) {
+            replica.status()
+                    .release()
+                    .incompatibilities()
+                    .forEach(text -> byText.computeIfAbsent(text, unused -> new ArrayList<>())
+                            .add(replica));
+        }
+        return byText.entrySet().stream()
+                .map(each -> "The release is incompatible with the data of " + describe(each.getValue()) + ": "
+                        + each.getKey())
+                .toList();
     }
 
     private static String describe(List<Replica> replicas) {

@@ -66,7 +66,8 @@ public record ReadinessCheck(
         List<CompletableFuture<ReplicaReadiness>> checks = own.statuses().stream()
                 .map(replica -> readiness(replica)
                         .thenCompose(found -> isStarting && found.equals(ReplicaReadiness.READY)
-                                ? ofViews(replica)
+                                ? ofRelease(replica)
+                                        .thenCombine(ofViews(replica), (release, views) -> release.orElse(views))
                                 : CompletableFuture.completedFuture(found))
                         .toCompletableFuture())
                 .toList();
@@ -188,6 +189,22 @@ public record ReadinessCheck(
 
     private Optional<String> contactOf(GroupStatus own, NodeId member) {
         return own.configuration().contactOf(member).or(() -> configuredAddress.apply(member));
+    }
+
+    /** Returns a result only if the node's release keeps it from being ready. */
+    private CompletionStage<Optional<ReplicaReadiness>> ofRelease(ReplicaStatus replica) {
+        GroupStatus own = replica.group();
+        List<String> peers = own.configuration().peersOf(own.node()).stream()
+                .filter(node -> ReleaseReadiness.isInDoubt(replica))
+                .flatMap(node -> contactOf(own, node).stream())
+                .toList();
+        return StageResults.successful(peers, contact -> adminClient.status(own.group(), contact, false, timeout))
+                .thenApply(replies -> replies.values().stream()
+                        .filter(peer -> hasLeader(peer.group())
+                                && peer.group().trouble().isEmpty())
+                        .toList())
+                .thenApply(
+                        serving -> ReleaseReadiness.obstacle(replica, serving).map(reason -> notReady(own, reason)));
     }
 
     /** Either check may wait for a node that is down, so the first one that lets the node ignore the group decides. */

@@ -100,18 +100,48 @@ public final class SplitChecks {
      * Returns the addresses of the parent's voters, by node id.
      *
      * @return empty while a group has no leader or the parent's members are changing; fails with an
-     *     {@link IllegalStateException} if a group is not upgraded or a voter is down
+     *     {@link IllegalStateException} if a group is not upgraded, a voter is down, or a member skips data
      */
     public CompletionStage<Optional<Map<String, String>>> membersForSplit(String firstGroup, String parent) {
-        return groups.leader(firstGroup).thenCombine(groups.leader(parent), (first, status) -> {
-            first.ifPresent(SplitChecks::requireThirdVersion);
-            status.ifPresent(SplitChecks::requireThirdVersion);
-            first.ifPresent(SplitChecks::votersThatAreUp);
-            return first.flatMap(found -> status)
-                    .filter(leader -> !leader.configuration().isJoint()
-                            && leader.configuration().target().isEmpty())
-                    .map(SplitChecks::votersThatAreUp);
-        });
+        return groups.leader(firstGroup)
+                .thenCombine(groups.leader(parent), (first, status) -> {
+                    first.ifPresent(SplitChecks::requireThirdVersion);
+                    status.ifPresent(SplitChecks::requireThirdVersion);
+                    first.ifPresent(SplitChecks::votersThatAreUp);
+                    return first.flatMap(found -> status)
+                            .filter(leader -> !leader.configuration().isJoint()
+                                    && leader.configuration().target().isEmpty())
+                            .map(SplitChecks::votersThatAreUp);
+                })
+                .thenCompose(voters -> voters.isEmpty()
+                        ? completedFuture(voters)
+                        : requireCompleteStates(parent).thenApply(done -> voters));
+    }
+
+    /**
+     * Fails with an {@link IllegalStateException} if a voter of the group skips stored data. It would not hand over its state, and
+     * its replica of the new group could take no snapshot.
+     */
+    private CompletionStage<Void> requireCompleteStates(String group) {
+        return groups.leader(group)
+                .thenCompose(leader -> StageResults.successful(
+                        leader.stream()
+                                .flatMap(status -> status.configuration().voters().stream()
+                                        .flatMap(node -> status.configuration().contactOf(node).stream()))
+                                .toList(),
+                        address -> groups.status(group, address)))
+                .thenAccept(replies -> {
+                    List<NodeId> nodes = replies.values().stream()
+                            .filter(status -> status.release().skipsData())
+                            .map(status -> status.group().node())
+                            .toList();
+                    if (!nodes.isEmpty()) {
+                        throw new IllegalStateException(
+                                "The split is refused, because the nodes " + nodes + " skip data of " + group
+                                        + " that another release of the application has written. Nothing has moved. Finish the rolling update, or declare"
+                                        + " the fields that are no longer needed with @Removed; see docs/operate/releases.md.");
+                    }
+                });
     }
 
     private static void requireThirdVersion(GroupStatus leader) {
@@ -153,7 +183,9 @@ public final class SplitChecks {
                         (from, to) -> from.isPresent() && to.isPresent() && canInherit(from.get(), to.get())
                                 ? inherit(from.get(), to.get())
                                 : completedFuture(false))
-                .thenCompose(isReady -> isReady);
+                .thenCompose(isReady -> isReady)
+                .thenCompose(isReady ->
+                        isReady ? requireCompleteStates(parent).thenApply(done -> true) : completedFuture(false));
     }
 
     private static boolean canInherit(GroupStatus parent, GroupStatus child) {

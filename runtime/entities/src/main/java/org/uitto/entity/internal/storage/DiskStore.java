@@ -53,7 +53,7 @@ final class DiskStore implements StoredRows.Source {
     final RecordRewriter rewriter;
     final StoredViews views;
 
-    private final RewriteScheduler rewrites;
+    final RewriteScheduler rewrites;
     private final StateStore.Setup setup;
     private final StoreProvider provider;
     private final int maxTimerCount;
@@ -86,6 +86,7 @@ final class DiskStore implements StoredRows.Source {
         this.copy = new WorkingCopy(provider, setup.group());
         this.codec = new StoredEntityCodec(kryo, differences);
         this.rewriter = new RecordRewriter(copy, codec, kryo, differences);
+        rewriter.postpone();
         this.rewrites = new RewriteScheduler(this, system, setup);
         this.views = new StoredViews(this, functions);
         this.writer = new ChangeWriter(copy, codec, views);

@@ -18,6 +18,7 @@ import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.store.internal.rows.RowKey;
 
 /** The store of one replica of an entity group; see {@code docs/internals/mechanisms/entity-store.md}. */
@@ -50,6 +51,8 @@ public final class EntityStore implements StateStore<EntityTable> {
     private volatile @Nullable ViewIndex index;
 
     private boolean hasOpenedCheckpoint;
+    private boolean isRolledOut;
+    private int failedCount;
 
     public EntityStore(EntityTypeKey<?> key, StateMachineContext context, Host host, ViewFunctions views) {
         this.views = views;
@@ -182,6 +185,10 @@ public final class EntityStore implements StateStore<EntityTable> {
         }
         current = store;
         EntityTable trimmed = store == null ? table : store.onCommitted(table);
+        failedCount = table.failedCount();
+        if (store != null && isRolledOut) {
+            store.rewrites.allow();
+        }
         if (trimmed.lastChange() != null) {
             trimmed.lastChange().index.onCommitted(trimmed);
         }
@@ -268,9 +275,22 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     @Override
+    public void onRolledOut() {
+        isRolledOut = true;
+    }
+
+    @Override
     public Versions versions() {
+        UnreadableValues failed = new UnreadableValues(failedCount, List.of());
         return current == null
-                ? new Versions(differences, false, Set.of())
-                : new Versions(differences, !current.rewriter.isComplete(), current.rewriter.classNames());
+                ? Versions.onHeap(differences, failed)
+                : new Versions(
+                        differences,
+                        !current.rewriter.isComplete(),
+                        current.rewriter.classNames(),
+                        current.rewrites.isPostponed(),
+                        current.rewrites.isChecking(),
+                        current.rewriter.hasUnknownData(),
+                        failed.plus(current.rewriter.unreadable()));
     }
 }

@@ -13,6 +13,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.store.internal.StoreView;
 import org.uitto.store.internal.WorkingCopy;
 import org.uitto.store.internal.rows.Row;
@@ -20,22 +21,24 @@ import org.uitto.store.internal.rows.RowKey;
 
 /**
  * Rewrites the records of one store with the classes of this process, in a <em>pass</em> over all slices. Its steps are tasks of the
- * {@link WorkingCopy}, so no other write comes between reading a record and replacing it. Any thread may call {@link #isComplete} and {@link #classNames}.
+ * {@link WorkingCopy}, so no other write comes between reading a record and replacing it. While it is {@linkplain #postpone postponed}, a pass only checks the
+ * records. Any thread may call the methods that return a result of the pass.
  */
 final class RecordRewriter {
 
     private static final int KEYS_PER_STEP = 1_000;
     private static final int BYTES_PER_STEP = 1 << 20;
 
+    /** These steps make no pauses, so a small store is checked before it is used, and rewritten before its next snapshot. */
+    private static final int FIRST_STEPS = 20;
+
     private final WorkingCopy copy;
     private final StoredEntityCodec codec;
     private final KryoCodec kryo;
     private final VersionListener<Omission> rewrittenListener;
 
-    /** The classes of the records that this pass could not rewrite. */
-    private final Set<String> kept = new TreeSet<>();
-
-    private final Set<String> rewritten = new TreeSet<>();
+    private RewriteFindings findings = new RewriteFindings();
+    private boolean mayWrite = true;
 
     /** The classes whose unfinished records would be misread, without an error, if their Jackson migration were removed. */
     private final Set<String> migrating = new TreeSet<>();
@@ -46,6 +49,9 @@ final class RecordRewriter {
     private volatile int remainingSlices;
 
     private volatile Set<String> classNames = Set.of();
+    private volatile UnreadableValues unreadable = UnreadableValues.NONE;
+    private volatile boolean hasUnknownData;
+    private volatile boolean hasIncompatibleSchema;
 
     /** @param rewrittenListener receives the classes whose old versions only the last snapshot still has */
     RecordRewriter(
@@ -65,13 +71,45 @@ final class RecordRewriter {
         return classNames;
     }
 
+    UnreadableValues unreadable() {
+        return unreadable;
+    }
+
+    boolean hasUnknownData() {
+        return hasUnknownData;
+    }
+
+    /** Returns whether the store has ever had a record that the classes cannot read. Only a pass shows whether it still has. */
+    boolean hasIncompatibleSchema() {
+        return hasIncompatibleSchema;
+    }
+
+    /** Leaves the records unchanged until {@link #allow}, because the release may still be rolled back. */
+    void postpone() {
+        mayWrite = false;
+    }
+
+    void allow() {
+        mayWrite = true;
+        if (!findings.kept.isEmpty()) {
+            restart();
+            runFirstSteps();
+        }
+    }
+
+    void runFirstSteps() {
+        for (int i = 0; i < FIRST_STEPS; i++) {
+            step();
+        }
+    }
+
     /** Returns the fingerprint of the classes (8 bytes), the next slice, the number of slices that remain to be checked (4 each), and {@link #migrating} as lines. */
     byte[] progress() {
         byte[] names = String.join("\n", migrating).getBytes(UTF_8);
         return ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES + names.length)
                 .putLong(fingerprint().orElse(0L))
                 .putInt(next.slice())
-                .putInt(kept.isEmpty() ? remainingSlices : EntityTypeKey.SLICES)
+                .putInt(findings.kept.isEmpty() ? remainingSlices : EntityTypeKey.SLICES)
                 .put(names)
                 .array();
     }
@@ -83,6 +121,8 @@ final class RecordRewriter {
      */
     void resume(byte[] progress) {
         kryo.versions().addAll(storedSchemas());
+        hasIncompatibleSchema = kryo.incompatibilities(storedSchemas()).stream()
+                .anyMatch(each -> each.kind().refusesAll());
         start(EntityTypeKey.SLICES);
         if (progress.length > 0) {
             ByteBuffer saved = ByteBuffer.wrap(progress);
@@ -116,7 +156,8 @@ final class RecordRewriter {
 
     /** Starts another pass, because the records that were kept may have changed since. */
     void restart() {
-        kept.clear();
+        findings = new RewriteFindings();
+        next = EntityKeys.ENTITY.first(next.slice());
         start(EntityTypeKey.SLICES);
     }
 
@@ -138,12 +179,24 @@ final class RecordRewriter {
                 : page.get(page.size() - 1).key().next();
         int remaining = remainingSlices - (after.slice() - next.slice());
         next = after.slice() == EntityTypeKey.SLICES ? EntityKeys.ENTITY.first(0) : after;
-        Set<String> names = new TreeSet<>(kept);
+        publish(remaining);
+    }
+
+    /** Until a pass is complete, the results of the one before it still count. */
+    private void publish(int remaining) {
+        Set<String> rewritten = findings.rewritten;
+        Set<String> names = new TreeSet<>(findings.kept);
+        if (remaining == 0 || findings.unreadable.count() > unreadable.count()) {
+            unreadable = findings.unreadable;
+        }
+        if (remaining == 0 || findings.hasUnknownData) {
+            hasUnknownData = findings.hasUnknownData;
+        }
         if (remaining == 0) {
-            codec.setAllCurrent(kept.isEmpty());
+            codec.setAllCurrent(names.isEmpty());
             rewritten.forEach(name -> rewrittenListener.onOtherVersion(name, false));
             rewritten.clear();
-            migrating.clear();
+            migrating.retainAll(mayWrite ? Set.of() : names);
         } else {
             rewritten.stream()
                     .filter(kryo.bindings().migrations()::hasMigratedValues)
@@ -171,13 +224,16 @@ final class RecordRewriter {
         List<Row> changed = new ArrayList<>();
         for (Row row : page) {
             byte[] value = row.key().kind().equals(EntityKeys.ENTITY)
-                    ? codec.rewrite(EntityKeys.idOf(row.key()), row.value(), rewritten, kept)
+                    ? codec.rewrite(EntityKeys.idOf(row.key()), row.value(), findings)
                     : null;
             if (value != null) {
                 changed.add(new Row(row.key(), value));
             }
         }
-        if (!changed.isEmpty()) {
+        if (!mayWrite) {
+            findings.kept.addAll(findings.rewritten);
+            findings.rewritten.clear();
+        } else if (!changed.isEmpty()) {
             copy.write(batch -> changed.forEach(row -> batch.put(row.key().toStoreKey(), row.value())));
         }
     }

@@ -16,10 +16,19 @@ final class RewriteScheduler {
     /** A pass that has kept records is repeated, because these may change. It waits this long, and ten times its own pauses. */
     private static final Duration REPEAT_DELAY = Duration.ofMinutes(10);
 
+    /** Readiness waits this long for the first pass, unless a stored schema is incompatible. */
+    private static final Duration MAX_CHECK = Duration.ofMinutes(1);
+
     private final DiskStore store;
     private final ActorSystem<?> system;
     private final StateStore.Setup setup;
     private Duration pauses = Duration.ZERO;
+    private boolean isChecking = true;
+    private boolean isAllowed;
+    private boolean isPostponed = true;
+
+    /** Identifies the present sequence of steps. An earlier one ends after its pending step. */
+    private int sequence;
 
     RewriteScheduler(DiskStore store, ActorSystem<?> system, StateStore.Setup setup) {
         this.store = store;
@@ -27,26 +36,55 @@ final class RewriteScheduler {
         this.setup = setup;
     }
 
+    /** Returns whether the node must not become ready yet, because records may turn out to be unreadable. */
+    boolean isChecking() {
+        return isChecking;
+    }
+
+    /** Returns whether the first records have yet to be rewritten. */
+    boolean isPostponed() {
+        return isPostponed;
+    }
+
+    /** Lets the pass replace records, because all members run this release. */
+    void allow() {
+        if (!isAllowed) {
+            isAllowed = true;
+            sequence++;
+            store.submit(store.rewriter::allow, () -> {
+                isPostponed = false;
+                proceed();
+            });
+        }
+    }
+
     /** Schedules the next step, and after it all further ones. */
     void proceed() {
+        int own = sequence;
+        Runnable next = () -> {
+            if (own == sequence) {
+                proceed();
+            }
+        };
+        isChecking &= !store.rewriter.isComplete()
+                && (pauses.compareTo(MAX_CHECK) < 0 || store.rewriter.hasIncompatibleSchema());
         if (store.copy.isClosed()) {
             return;
         } else if (store.rewriter.isComplete()) {
-            if (!store.rewriter.classNames().isEmpty()) {
-                after(
-                        REPEAT_DELAY.plus(pauses.multipliedBy(10)),
-                        () -> store.submit(store.rewriter::restart, this::proceed));
+            if (isAllowed && !store.rewriter.classNames().isEmpty()) {
+                after(REPEAT_DELAY.plus(pauses.multipliedBy(10)), () -> store.submit(store.rewriter::restart, next));
                 pauses = Duration.ZERO;
             }
         } else if (setup.stores().provider().diskShortage().isPresent()) {
-            after(DISK_SHORTAGE_PAUSE, () -> setup.replica().execute(this::proceed));
+            isChecking = false;
+            after(DISK_SHORTAGE_PAUSE, () -> setup.replica().execute(next));
         } else {
             AtomicInteger pausing = setup.stores().pausingRewrites();
             Duration pause = PAUSE.multipliedBy(pausing.incrementAndGet());
             pauses = pauses.plus(pause);
             after(pause, () -> {
                 pausing.decrementAndGet();
-                store.submit(store.rewriter::step, this::proceed);
+                store.submit(store.rewriter::step, next);
             });
         }
     }

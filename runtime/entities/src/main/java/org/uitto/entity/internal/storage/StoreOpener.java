@@ -11,8 +11,6 @@ import org.uitto.store.internal.rows.RowKey;
 
 /** Fills a new {@link DiskStore}. Blocks, and runs as a task of a {@link WorkingCopy}. */
 final class StoreOpener {
-    /** The records of a small store are rewritten before it is used, so that its next snapshot has no old ones. */
-    private static final int INITIAL_REWRITE_STEPS = 20;
 
     private final DiskStore store;
 
@@ -73,11 +71,9 @@ final class StoreOpener {
                 : part;
     }
 
-    /** Tries to recover each failed entity with {@code retry}, starts to rewrite old records, and loads the first timers. */
+    /** Tries to recover each failed entity with {@code retry}, starts to check the records, and loads the first timers. */
     EntityTable complete(EntityTable opened, BiFunction<EntityTable, String, EntityTable> retry) {
-        for (int i = 0; i < INITIAL_REWRITE_STEPS; i++) {
-            store.rewriter.step();
-        }
+        store.rewriter.runFirstSteps();
         store.views.open();
         EntityTable table = opened;
         List<Row> page = failed(table, EntityKeys.FAILED.first(0));

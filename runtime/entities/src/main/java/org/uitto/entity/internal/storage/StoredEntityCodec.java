@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
@@ -171,13 +170,8 @@ final class StoredEntityCodec {
                 : new ImportOffset(input.readString(), input.readVarLong(true), input.readBoolean());
     }
 
-    /**
-     * Returns a value with its state as this process writes it; null if that is the same, or might lose data.
-     *
-     * @param rewritten receives the classes whose old versions the result no longer has
-     * @param kept receives the classes whose other versions remain
-     */
-    byte @Nullable [] rewrite(String id, byte[] value, Set<String> rewritten, Set<String> kept) {
+    /** Returns a value with its state as this process writes it; null if that is the same, or might lose data. */
+    byte @Nullable [] rewrite(String id, byte[] value, RewriteFindings findings) {
         Input input = new Input(value);
         int headerBytes;
         StoredValue stored;
@@ -195,7 +189,7 @@ final class StoredEntityCodec {
         } catch (RuntimeException e) {
             throw corrupt(id, e);
         }
-        RestingValue state = stored.rewrite(codec, rewritten, kept);
+        RestingValue state = findings.rewrite(stored, codec);
         if (state == null) {
             return null;
         }

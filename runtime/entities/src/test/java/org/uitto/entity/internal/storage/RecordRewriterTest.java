@@ -213,6 +213,22 @@ class RecordRewriterTest {
     }
 
     @Test
+    void aPostponedPassChangesNothingAndThenCoversAllRecords() throws Exception {
+        Release first = kryo(First.class).writing(First::new);
+        byte[] stored = store.get(keyOf(0));
+        Release canary = kryo(Second.class).opening(first);
+
+        canary.rewriter.postpone();
+        canary.rewriter.step();
+        assertArrayEquals(stored, store.get(keyOf(0)));
+        assertEquals(Set.of(Second.class.getName()), canary.rewriter.classNames());
+
+        canary.rewriter.allow();
+        assertEquals(Set.of(), canary.rewriter.classNames());
+        kryo(Third.class).openingSnapshotOf(canary).assertStates(id -> new Third(id + " ct"));
+    }
+
+    @Test
     void aFieldThatIsRemovedWithoutMigrationIsSkipped() throws Exception {
         Release second = kryo(Second.class).opening(kryo(First.class).writing(First::new));
         second.rewriter.step();

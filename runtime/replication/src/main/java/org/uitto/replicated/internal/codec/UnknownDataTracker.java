@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -84,7 +85,11 @@ public final class UnknownDataTracker {
         return omissions.stream().map(Omission::text).collect(Collectors.joining(", "));
     }
 
-    public byte[] toBytes() {
+    public List<Omission> all() {
+        return List.copyOf(omissions);
+    }
+
+    public static byte[] toBytes(List<Omission> omissions) {
         Output output = new Output(64, -1);
         for (Omission omission : omissions) {
             output.writeVarInt(omission.classId(), false);

@@ -91,6 +91,11 @@ public final class ValueCodec {
         this.address = system.address();
     }
 
+    /** Returns the version that the group has agreed on. */
+    public int protocolVersion() {
+        return protocolVersion.getAsInt();
+    }
+
     /** Returns a codec of the same group for another thread. */
     public ValueCodec copy() {
         return new ValueCodec(system, protocolVersion);

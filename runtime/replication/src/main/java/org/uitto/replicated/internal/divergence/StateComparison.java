@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -66,6 +67,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private final Runnable requestStatus;
     private final StateRepair repair;
     private final ViewComparison views;
+    private final Consumer<StateComparisonMessage.ReleaseReport> releases;
     private final ComparisonBudget budget;
     private final CommittedState<?, ?> applied;
     private final ActorContext<ReplicaInput> context;
@@ -107,12 +109,14 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             ConsistencyCheckSetup check,
             Runnable requestStatus,
             StateRepair repair,
+            Consumer<StateComparisonMessage.ReleaseReport> releases,
             CommittedState<?, ?> applied,
             ActorContext<ReplicaInput> context) {
         this.self = new Participant(self, check.contact());
         this.check = check;
         this.requestStatus = requestStatus;
         this.repair = repair;
+        this.releases = releases;
         this.views = new ViewComparison(applied, this::send);
         this.budget = check.budget();
         this.applied = applied;
@@ -425,6 +429,11 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     @Override
     public void onViewReport(StateComparisonMessage.ViewReport report) {
         views.onReport(report);
+    }
+
+    @Override
+    public void onReleaseReport(StateComparisonMessage.ReleaseReport report) {
+        releases.accept(report);
     }
 
     @Override

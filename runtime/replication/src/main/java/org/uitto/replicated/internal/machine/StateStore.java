@@ -61,10 +61,25 @@ public interface StateStore<State> {
      * @param differences collects, until the replica drains it, how the states that were read or rewritten differ from the classes
      * @param isRewriting whether some records on disk have not been checked yet
      * @param onDisk the classes of which records on disk are known to have other versions
+     * @param isPostponed whether old records are still left unchanged; see {@link #onRolledOut}
+     * @param isChecking whether readiness waits for the check of the records
+     * @param hasUnknownData whether a record on disk has a value that the classes have no field for
+     * @param unreadable the failed entities, and the records on disk that would fail theirs
      */
-    record Versions(VersionDifferences<Omission> differences, boolean isRewriting, Set<String> onDisk) {
+    record Versions(
+            VersionDifferences<Omission> differences,
+            boolean isRewriting,
+            Set<String> onDisk,
+            boolean isPostponed,
+            boolean isChecking,
+            boolean hasUnknownData,
+            UnreadableValues unreadable) {
         /** For a state machine without a store. */
-        public static final Versions NONE = new Versions(new VersionDifferences<>(), false, Set.of());
+        public static final Versions NONE = onHeap(new VersionDifferences<>(), UnreadableValues.NONE);
+
+        public static Versions onHeap(VersionDifferences<Omission> differences, UnreadableValues unreadable) {
+            return new Versions(differences, false, Set.of(), false, false, false, unreadable);
+        }
     }
 
     /** Returns whether the settings select the disk. The state is then always there. */
@@ -86,6 +101,9 @@ public interface StateStore<State> {
     boolean isLoaded(State state, List<?> commandsOrEvents);
 
     Versions versions();
+
+    /** Allows old records to be rewritten, because all members run the release of this node. */
+    void onRolledOut();
 
     List<ViewStatus> views();
 

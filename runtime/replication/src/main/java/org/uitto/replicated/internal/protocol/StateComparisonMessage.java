@@ -21,6 +21,8 @@ public sealed interface StateComparisonMessage {
 
         void onViewReport(ViewReport message);
 
+        void onReleaseReport(ReleaseReport message);
+
         void onChecksumComputed(ChecksumComputed message);
 
         void onVerdictOverdue(VerdictOverdue message);
@@ -82,6 +84,18 @@ public sealed interface StateComparisonMessage {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onViewReport(this);
+        }
+    }
+
+    /**
+     * Names the release of the application that a member runs. Needs protocol version 6.
+     *
+     * @param unreadableCount the stored values that it cannot read; {@link Long#MAX_VALUE} if that is unknown, or it serves nothing
+     */
+    record ReleaseReport(Participant from, long release, long unreadableCount, boolean wantsReply) implements Remote {
+        @Override
+        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
+            comparison.onReleaseReport(this);
         }
     }
 

@@ -55,6 +55,10 @@ public final class TaggedFields {
         return values(tag).findFirst().map(ByteString::utf8String);
     }
 
+    public List<String> texts(int tag) {
+        return values(tag).map(ByteString::utf8String).toList();
+    }
+
     public boolean flag(int tag) {
         return values(tag).findFirst().isPresent();
     }

@@ -112,9 +112,9 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
 
     private Behavior<ReplicaInput> onIncompleteSnapshot(SnapshotRestored restored) {
         String reason = "The snapshot of this replica lacks " + replica.applied.skipped()
-                + ", because older classes of the application have written it. The replica serves nothing until it has copied"
-                + " the state of an updated peer. If no peer has the complete state, those values are lost: run the older classes"
-                + " with @Removed for these fields, take a snapshot on each node, and update again.";
+                + ", because another release of the application has written it. The replica serves nothing until it has copied"
+                + " the state of a peer. If no peer has the complete state, those values are lost: run that release"
+                + " with @Removed for these fields, take a snapshot on each node, and deploy this one again.";
         getContext().getLog().warn(reason);
         replica.applied.passToStore(); // The store closes only a state that it has been given.
         replica.applied.discard();

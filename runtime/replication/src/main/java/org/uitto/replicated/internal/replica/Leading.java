@@ -94,6 +94,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         replica.signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         replica.comparison.leadershipGained(term);
         replica.repair.onLeadershipChanged(true);
+        replica.rollout.startRound();
         replica.completeTransfers(TransferOutcome.Result.ABANDONED); // This node was re-elected.
         return leading;
     }

@@ -14,12 +14,16 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.history.EventPage;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.log.LogPosition;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.OldVersions.Use;
 import org.uitto.replicated.internal.events.EventVersions;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.machine.UnreadableValues;
+import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.Snapshotter;
@@ -27,7 +31,7 @@ import org.uitto.replicated.internal.state.VersionObserver;
 
 /**
  * Finds the old versions of the application's classes in all places where a replica stores them, for its status. It also starts the snapshots
- * that make migrated states durable. Not thread-safe.
+ * that make migrated states durable, once all members run the release. Not thread-safe.
  */
 final class OldVersionTracker implements VersionObserver {
 
@@ -41,6 +45,9 @@ final class OldVersionTracker implements VersionObserver {
     private final CommittedState<?, ?> applied;
     private final Snapshotter snapshots;
     private final EventVersions events;
+    private final RolloutTracker rollout;
+    private final GroupMemoryLimit memory;
+    private final ClassVersions classes;
 
     /** For each class, the lowest index of a snapshot that has no old state of it. */
     private final Map<String, Long> replacedAtIndex = new HashMap<>();
@@ -53,8 +60,23 @@ final class OldVersionTracker implements VersionObserver {
     private boolean isReadingEvents;
     private boolean hasStartedSnapshot;
     private boolean wasRewriting;
+    private boolean hasNewerData;
+    private boolean hasAppliedOtherEvents;
+    private boolean isCheckingCommands;
+    private UnreadableValues unreadableCommands = UnreadableValues.NONE;
 
-    OldVersionTracker(ActorContext<ReplicaInput> context, CommittedState<?, ?> applied, Snapshotter snapshots) {
+    /** The {@link ClassVersions#count} at the last snapshot that was started here. */
+    private int recordedCount;
+
+    OldVersionTracker(
+            ActorContext<ReplicaInput> context,
+            CommittedState<?, ?> applied,
+            Snapshotter snapshots,
+            RolloutTracker rollout,
+            GroupMemoryLimit memory) {
+        this.rollout = rollout;
+        this.memory = memory;
+        this.classes = KryoCodec.get(context.getSystem()).versions();
         this.context = context;
         this.applied = applied;
         this.snapshots = snapshots;
@@ -63,13 +85,14 @@ final class OldVersionTracker implements VersionObserver {
 
     @Override
     public void onOtherEventVersion(String className, boolean isNewer, long index) {
-        hasStartedSnapshot |= isNewer;
+        hasNewerData |= isNewer;
+        hasAppliedOtherEvents = true;
         events.add(className, index);
     }
 
     @Override
     public void onOtherStateVersion(String className, boolean isNewer) {
-        hasStartedSnapshot |= isNewer; // One of this node might lack data.
+        hasNewerData |= isNewer; // A snapshot of this node might lack data.
         replacedAtIndex.put(className, Math.max(applied.index(), Math.max(restoredIndex, snapshots.latestIndex()) + 1));
     }
 
@@ -78,6 +101,8 @@ final class OldVersionTracker implements VersionObserver {
         events.onRestored(index);
         restoredIndex = index;
         hasStartedSnapshot = false;
+        hasNewerData = false;
+        hasAppliedOtherEvents = false;
         running = null;
         finished = null;
     }
@@ -88,16 +113,43 @@ final class OldVersionTracker implements VersionObserver {
             startCheck(); // The next snapshot must name the versions that have read old values.
         }
         StateStore.Versions stored = applied.storeVersions();
-        boolean isRewriting = stored.isRewriting();
-        boolean hasOldData = !replacedAtIndex.isEmpty()
-                || !stored.onDisk().isEmpty()
+        boolean hasOldStates = !replacedAtIndex.isEmpty() || !stored.onDisk().isEmpty();
+        boolean hasOldData = hasOldStates
                 || (!events.classNames().isEmpty() && !applied.isReplaying())
                 || (finished != null && !finished.found.isEmpty());
-        if ((hasOldData && !hasStartedSnapshot) || (wasRewriting && !isRewriting && !replacedAtIndex.isEmpty())) {
+        if (hasOldData
+                || hasAppliedOtherEvents
+                || classes.hasRemovedFields()
+                || stored.unreadable().count() > 0) {
+            rollout.start();
+        }
+        boolean mayConvert = rollout.isComplete() && !stored.isPostponed();
+        if (mayConvert) {
+            startSnapshotIfDue(hasOldData, stored.isRewriting());
+        }
+        snapshots.setPostponed(!mayConvert && (hasOldStates || hasAppliedOtherEvents) && !memory.isReached());
+    }
+
+    private void startSnapshotIfDue(boolean hasOldData, boolean isRewriting) {
+        boolean hasFoundMigration = events.isComplete() && !isRewriting && classes.count() != recordedCount;
+        if (applied.removedFields().takeOutdated()
+                || (hasOldData && !hasNewerData && (!hasStartedSnapshot || hasFoundMigration))
+                || (wasRewriting && !isRewriting && !replacedAtIndex.isEmpty())) {
             hasStartedSnapshot = true;
+            recordedCount = classes.count();
             snapshots.takeSoon();
         }
         wasRewriting = isRewriting;
+    }
+
+    /** Returns the stashed commands and messages that the latest check could not read. */
+    UnreadableValues unreadableCommands() {
+        return unreadableCommands;
+    }
+
+    /** Returns whether these have not been checked in this term yet. */
+    boolean isCheckingCommands() {
+        return isCheckingCommands;
     }
 
     /**
@@ -155,8 +207,14 @@ final class OldVersionTracker implements VersionObserver {
             return;
         }
         boolean isFinished;
+        isCheckingCommands = false;
         try {
             isFinished = check.step();
+            if (check.hasCheckedCommands()) {
+                unreadableCommands = check.unreadable;
+            } else {
+                isCheckingCommands = !isCheckedInThisTerm();
+            }
         } catch (RuntimeException e) { // It stays unfinished, because a status must not stop the replica.
             context.getLog()
                     .warn(

@@ -248,6 +248,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     }
 
     void onRaftStatus(GroupStatus status) {
+        replica.rollout.onRaftStatus(status);
         replica.statuses.onRaftStatus(status);
     }
 
@@ -298,6 +299,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
         replica.failure = new StateMachineFailed(
                 reason, Optional.of(cause).filter(Replica::isStorageFailure).map(StoreException::of));
         replica.raft.tell(replica.failure);
+        replica.release.logIfIncompatible();
         return halt(false);
     }
 

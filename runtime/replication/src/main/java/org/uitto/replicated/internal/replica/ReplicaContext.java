@@ -70,6 +70,9 @@ final class ReplicaContext<Command, Event, State> {
     final StateComparison comparison;
     final WaitingReads<Command, Event, State> reads;
     final StatusReporter<Event, State> statuses;
+    final OldVersionTracker versions;
+    final RolloutTracker rollout = new RolloutTracker(this);
+    final ReleaseCheck release = new ReleaseCheck(this);
     final NoticeQueue<State> notices = new NoticeQueue<>(this);
     final DiskSpaceReclaimer reclaimer = new DiskSpaceReclaimer(this);
 
@@ -153,11 +156,14 @@ final class ReplicaContext<Command, Event, State> {
         if (applied.diskStore().isPresent()) {
             repair.compareSamples();
         }
-        this.comparison = new StateComparison(self, peers, this::requestRaftStatus, repair, applied, actor);
+        this.comparison =
+                new StateComparison(self, peers, this::requestRaftStatus, repair, rollout::onReport, applied, actor);
         this.outdatedLeader = new OldVersionLeaderStepDown(self, applied, raft, actor);
         this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, OperatorAccess.get(system));
+        this.versions = new OldVersionTracker(actor, applied, snapshots, rollout, memory);
+        applied.observeVersions(versions);
         this.statuses = new StatusReporter<>(
-                actor, this::requestRaftStatus, applied, snapshots, repair, outdatedLeader, memory);
+                actor, this::requestRaftStatus, applied, snapshots, repair, outdatedLeader, memory, versions, release);
 
         Runnable overloaded = OverloadCounters.of(actor, peers.group().value());
         this.limits = new EventAndReplySizeLimits(setup.settings(), LargeMessages.get(system));
@@ -252,7 +258,7 @@ final class ReplicaContext<Command, Event, State> {
         actor.getLog()
                 .warn(
                         "Node {} skips {}, which a newer version of the application has written{}. The log keeps the data, and this node"
-                                + " recovers it once it runs that version. Update it.",
+                                + " recovers it once it runs that version. Update it, or declare a field that is no longer needed with @Removed.",
                         setup.self(),
                         omission.text(),
                         applied.skipped()

@@ -26,6 +26,7 @@ final class StatusReporter<Event, State> {
     private final OldVersionLeaderStepDown outdatedLeader;
     private final GroupMemoryLimit memory;
     private final OldVersionTracker versions;
+    private final ReleaseCheck release;
     private final List<GetReplicaStatus> pending = new ArrayList<>();
 
     /** @param requestRaftStatus requests Raft's status, which arrives at {@link #onRaftStatus} */
@@ -36,7 +37,9 @@ final class StatusReporter<Event, State> {
             Snapshotter snapshots,
             StateRepair repair,
             OldVersionLeaderStepDown outdatedLeader,
-            GroupMemoryLimit memory) {
+            GroupMemoryLimit memory,
+            OldVersionTracker versions,
+            ReleaseCheck release) {
         this.context = context;
         this.requestRaftStatus = requestRaftStatus;
         this.applied = applied;
@@ -44,13 +47,14 @@ final class StatusReporter<Event, State> {
         this.repair = repair;
         this.outdatedLeader = outdatedLeader;
         this.memory = memory;
-        this.versions = new OldVersionTracker(context, applied, snapshots);
-        applied.observeVersions(versions);
+        this.versions = versions;
+        this.release = release;
     }
 
     /** Called after entries were applied, or a task of the store has ended. */
     void onStateChanged() {
         versions.proceed();
+        release.logIfIncompatible();
     }
 
     /** Replies to {@code request} once Raft's status has arrived. */
@@ -102,7 +106,8 @@ final class StatusReporter<Event, State> {
                 applied.failedEntities(),
                 memory.reached(),
                 versions.status(group.log().snapshot()),
-                applied.views());
+                applied.views(),
+                release.status());
     }
 
     /** Computes the checksum in the background, like a snapshot. */

@@ -9,12 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.OldVersions.Use;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.idempotency.StoredReplies;
 import org.uitto.replicated.internal.machine.StoredValues;
+import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.messaging.MessageTable;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.store.internal.rows.RowKey;
@@ -31,6 +34,9 @@ final class StoredValueCheck {
     final Set<Use> found = new HashSet<>();
     final long index;
     final long term;
+
+    /** The stashed commands and messages that this node cannot read. */
+    UnreadableValues unreadable = UnreadableValues.NONE;
 
     private final CommittedState<?, ?> applied;
     private final ValueCodec codec;
@@ -60,6 +66,10 @@ final class StoredValueCheck {
     /** Only the latest state may be read from the disk store. */
     private Rows rows() {
         return StoredValues.rowsOf(applied.state());
+    }
+
+    boolean hasCheckedCommands() {
+        return !stash.hasNext() && !messages.hasNext();
     }
 
     /** Checks the next values, and returns whether they were the last. */
@@ -98,7 +108,15 @@ final class StoredValueCheck {
     }
 
     private int check(StoredValue value, Place place) {
-        add(value.otherVersions(kryo), place);
+        List<String> classNames = value.otherVersions(kryo);
+        add(classNames, place);
+        if (!classNames.isEmpty() && place != Place.REPLIES) {
+            try {
+                value.value(kryo, new VersionDifferences<>());
+            } catch (KryoSerializationException e) {
+                unreadable = unreadable.plus("Command " + value.className(kryo) + ": " + e.getMessage());
+            }
+        }
         return value.lengthBytes();
     }
 

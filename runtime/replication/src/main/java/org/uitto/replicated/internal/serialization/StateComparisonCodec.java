@@ -13,6 +13,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
@@ -26,6 +27,7 @@ public final class StateComparisonCodec {
     private static final int SNAPSHOT_REQUEST = 3;
     private static final int SNAPSHOT_OFFER = 4;
     private static final int VIEW_REPORT = 5;
+    private static final int RELEASE_REPORT = 6;
     private static final int MIN_PARTICIPANT_BYTES = 2;
 
     private StateComparisonCodec() {}
@@ -55,6 +57,12 @@ public final class StateComparisonCodec {
             limits.writeCount(output, report.checksums().length());
             output.writeBytes(report.checksums().toArrayUnsafe());
             output.writeBoolean(report.isForProposer());
+        } else if (message instanceof ReleaseReport report) {
+            output.writeByte(RELEASE_REPORT);
+            writeParticipant(output, report.from());
+            output.writeLong(report.release());
+            output.writeVarLong(report.unreadableCount(), true);
+            output.writeBoolean(report.wantsReply());
         } else {
             throw new KryoException("A replica-local message cannot be sent to another node: " + message);
         }
@@ -78,6 +86,9 @@ public final class StateComparisonCodec {
                                 readReport(input),
                                 ByteString.fromArrayUnsafe(input.readBytes(limits.readCount(input, 1))),
                                 input.readBoolean());
+                    case RELEASE_REPORT ->
+                        new ReleaseReport(
+                                readParticipant(input), input.readLong(), input.readVarLong(true), input.readBoolean());
                     default ->
                         throw new KryoException("Unknown state comparison message type " + kind
                                 + ". A newer version of Uitto wrote it: update this node");

@@ -22,6 +22,7 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.LogLayout;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
@@ -46,6 +47,10 @@ final class StatusCodec {
     private static final int VERSIONS_CHECKED = 20;
     private static final int OLD_VERSION = 21;
     private static final int VIEW = 30;
+    private static final int CHECKING_RELEASE = 40;
+    private static final int UNREADABLE_COUNT = 41;
+    private static final int SKIPS_DATA = 42;
+    private static final int INCOMPATIBILITY = 43;
 
     // The tags of a view.
     private static final int ENTITY_TYPE = 1;
@@ -93,7 +98,15 @@ final class StatusCodec {
         GroupStatus group = readGroup(input, limits);
         String text = TEXT.optional().read(input).orElse("");
         return StatusText.decode(
-                readReplica(input, group, FailedEntities.NONE, Optional.empty(), OldVersions.UNKNOWN, List.of()), text);
+                readReplica(
+                        input,
+                        group,
+                        FailedEntities.NONE,
+                        Optional.empty(),
+                        OldVersions.UNKNOWN,
+                        List.of(),
+                        ReleaseStatus.COMPATIBLE),
+                text);
     }
 
     static void writeTagged(Output output, KryoLimits limits, ReplicaStatus status) {
@@ -132,6 +145,7 @@ final class StatusCodec {
             own.addFlag(REBUILDING, view.isRebuilding());
             fields.addNested(VIEW, own);
         }
+        addRelease(fields, status.release());
         writeGroup(output, limits, status.group());
         fields.write(output);
         writeReplica(output, status);
@@ -157,7 +171,24 @@ final class StatusCodec {
                 new FailedEntities(fields.number(FAILED_COUNT).orElse(0L).intValue(), named),
                 fields.text(MEMORY_LIMIT),
                 oldVersionsIn(fields),
-                fields.nested(VIEW).stream().map(StatusCodec::viewIn).toList());
+                fields.nested(VIEW).stream().map(StatusCodec::viewIn).toList(),
+                releaseIn(fields));
+    }
+
+    private static void addRelease(TaggedFields fields, ReleaseStatus release) {
+        fields.addFlag(CHECKING_RELEASE, release.isChecking()).addFlag(SKIPS_DATA, release.skipsData());
+        if (release.unreadableCount() > 0) {
+            fields.addNumber(UNREADABLE_COUNT, release.unreadableCount());
+        }
+        release.incompatibilities().forEach(text -> fields.addText(INCOMPATIBILITY, text));
+    }
+
+    private static ReleaseStatus releaseIn(TaggedFields fields) {
+        return new ReleaseStatus(
+                fields.flag(CHECKING_RELEASE),
+                fields.number(UNREADABLE_COUNT).orElse(0L),
+                fields.flag(SKIPS_DATA),
+                fields.texts(INCOMPATIBILITY));
     }
 
     private static ViewStatus viewIn(TaggedFields fields) {
@@ -214,7 +245,8 @@ final class StatusCodec {
             FailedEntities failed,
             Optional<String> memoryLimit,
             OldVersions oldVersions,
-            List<ViewStatus> views) {
+            List<ViewStatus> views,
+            ReleaseStatus release) {
         return new ReplicaStatus(
                 group,
                 input.readVarLong(true),
@@ -224,7 +256,8 @@ final class StatusCodec {
                 failed,
                 memoryLimit,
                 oldVersions,
-                views);
+                views,
+                release);
     }
 
     private static void writeGroup(Output output, KryoLimits limits, GroupStatus group) {

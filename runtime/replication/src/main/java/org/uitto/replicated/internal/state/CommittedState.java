@@ -3,14 +3,18 @@ package org.uitto.replicated.internal.state;
 import com.esotericsoftware.kryo.io.Input;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
@@ -46,6 +50,8 @@ public final class CommittedState<Event, State> {
     private final EntityAddressing entities;
     private final ValueCodec codec;
     private final LogEventReader<Event, State> reader;
+    private final RemovedFields removedFields;
+    private final Set<ClassSchema> restoredSchemas = new LinkedHashSet<>();
 
     /** Events that are deserialized but not applied yet. Empty between calls. */
     private final List<Event> pendingEvents = new ArrayList<>();
@@ -88,6 +94,7 @@ public final class CommittedState<Event, State> {
         this.entities = entities;
         this.state = machine.emptyState();
         this.codec = codec;
+        this.removedFields = new RemovedFields(codec);
         this.reader = new LogEventReader<>(machine, entities, codec, omissionListener);
     }
 
@@ -374,6 +381,17 @@ public final class CommittedState<Event, State> {
         return earlierSchemas.with(schemas);
     }
 
+    /** Returns a copy of the schemas of the restored snapshot and of the applied events. */
+    public Set<ClassSchema> storedSchemas() {
+        Set<ClassSchema> all = new LinkedHashSet<>(restoredSchemas);
+        new TreeMap<>(schemasByTerm()).values().forEach(ofTerm -> all.addAll(ofTerm.all()));
+        return all;
+    }
+
+    public RemovedFields removedFields() {
+        return removedFields;
+    }
+
     /** Returns the schemas of the terms before that of {@link #schemas()}. */
     public SchemaHistory earlierSchemas() {
         return earlierSchemas;
@@ -433,6 +451,7 @@ public final class CommittedState<Event, State> {
     /** Like {@link #restore(LogPosition, SnapshotBytes)}, after the store has opened the snapshot. */
     public void restore(LogPosition position, OpenedSnapshot snapshot) throws CodecException {
         restoreHeader(position, snapshot.header);
+        snapshot.schemasOnDisk.forEach(stored -> restoredSchemas.addAll(stored.all()));
         snapshot.differences.drainTo(reader.stateListener);
         state = machine.restore(snapshot.state);
     }
@@ -452,6 +471,9 @@ public final class CommittedState<Event, State> {
                 ? PerTermEventSchemas.unknown(position.term())
                 : PerTermEventSchemas.ofBytes(logSchemas.get(), codec);
         earlierSchemas.restore(metadata.get(EntryMetadata.EARLIER_LOG_SCHEMAS), schemas, codec);
+        byte[] ofState = metadata.get(EntryMetadata.CLASS_SCHEMAS).orElse(NO_BYTES);
+        restoredSchemas.clear();
+        restoredSchemas.addAll(codec.readSchemas(ofState, 0, ofState.length).all());
         reader.skipped = new UnknownDataTracker();
         index = position.index();
         reader.versions.onRestoring(index);
@@ -459,7 +481,9 @@ public final class CommittedState<Event, State> {
                 metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
             if (codec.canRepresent(omission)) {
                 reader.skipped.record(Extent.SNAPSHOT, omission, Optional.empty());
-            } else if (!codec.isDeclaredRemoved(omission)) {
+            } else if (codec.isDeclaredRemoved(omission)) {
+                removedFields.onRestored(omission);
+            } else if (!RemovedFields.hasNamed(omission)) {
                 // An unknown class means that whole events are missing.
                 reader.skip(omission.part().isEmpty() ? Extent.EVENTS : Extent.PARTS, omission);
             }

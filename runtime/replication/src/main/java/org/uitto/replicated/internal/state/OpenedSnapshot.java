@@ -1,8 +1,10 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.log.EntryMetadata;
@@ -17,13 +19,19 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
 public final class OpenedSnapshot {
     final SnapshotCodec.Opened header;
     final Object state;
+    final List<ClassShapes> schemasOnDisk;
     final VersionDifferences<Omission> differences;
     private final boolean isConverted;
 
     private OpenedSnapshot(
-            SnapshotCodec.Opened header, Object state, VersionDifferences<Omission> differences, boolean isConverted) {
+            SnapshotCodec.Opened header,
+            Object state,
+            List<ClassShapes> schemasOnDisk,
+            VersionDifferences<Omission> differences,
+            boolean isConverted) {
         this.header = header;
         this.state = state;
+        this.schemasOnDisk = schemasOnDisk;
         this.differences = differences;
         this.isConverted = isConverted;
     }
@@ -44,6 +52,7 @@ public final class OpenedSnapshot {
             }
             VersionDifferences<Omission> differences = new VersionDifferences<>();
             Object value = layout.readState(header.beforeEachRead(roomCheck), differences);
+            List<ClassShapes> onDisk = SnapshotCodec.schemasOnDisk(value);
             boolean isConverted = manifest.isPresent() != store.usesDisk();
             return store.open(manifest.map(files -> new StateStore.Saved(
                                     value,
@@ -53,7 +62,7 @@ public final class OpenedSnapshot {
                                             .get(EntryMetadata.REWRITE_PROGRESS)
                                             .orElse(new byte[0])))
                             .orElse(StateStore.Saved.of(value)))
-                    .thenApply(state -> new OpenedSnapshot(header, state, differences, isConverted))
+                    .thenApply(state -> new OpenedSnapshot(header, state, onDisk, differences, isConverted))
                     .toCompletableFuture();
         } catch (CodecException e) {
             return e.unknown().isPresent() || e.isRefusal() ? null : CompletableFuture.failedFuture(e);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -70,10 +71,8 @@ final class SnapshotCodec {
         draft.leaveRoom(headerBytes);
         ClassShapes schemas = codec.writeChunked(content.state(), isOfAnySize, draft::add);
         codec.requireStorable(schemas);
-        if (content.state() instanceof StateStore.Checkpoint checkpoint) {
-            for (ClassShapes stored : checkpoint.schemas()) {
-                codec.requireStorable(stored);
-            }
+        for (ClassShapes stored : schemasOnDisk(content.state())) {
+            codec.requireStorable(stored);
         }
         long stateBytes = draft.lengthBytes() - headerBytes;
         EntryMetadata all = with(metadata.apply(schemas), EntryMetadata.REWRITE_PROGRESS, content.rewriteProgress());
@@ -94,6 +93,11 @@ final class SnapshotCodec {
         SnapshotChecksum sum = new SnapshotChecksum();
         CanonicalForm.of(() -> codec.writeChunked(content.state(), true, chunk -> sum.add(chunk.getByteBuffers())));
         return String.format(Locale.ROOT, "%08x", sum.checksumWithPrefix(header(content, sum.lengthBytes())));
+    }
+
+    /** Returns the schemas of the records in the files of a snapshot with this value. */
+    static List<ClassShapes> schemasOnDisk(Object state) {
+        return state instanceof StateStore.Checkpoint checkpoint ? checkpoint.schemas() : List.of();
     }
 
     /** Adds {@code content}, unless it is empty. */

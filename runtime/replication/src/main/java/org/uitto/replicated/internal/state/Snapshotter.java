@@ -1,7 +1,10 @@
 package org.uitto.replicated.internal.state;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -12,12 +15,15 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.SnapshotDraft;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.codec.StateSerializabilityCheck;
+import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
@@ -81,6 +87,8 @@ public final class Snapshotter {
     private boolean isHeapFull;
     private boolean isStopped;
     private boolean isForced;
+    private boolean isPostponed;
+    private boolean hasTakenAny;
     private boolean isRetryScheduled;
     private @Nullable SnapshotDraft inProgress;
     private long inProgressIndex;
@@ -159,6 +167,15 @@ public final class Snapshotter {
         }
     }
 
+    /** Sets whether the snapshot and the log of the previous release are kept for a rollback. A request still replaces them. */
+    public void setPostponed(boolean keepsOldData) {
+        boolean hasEnded = isPostponed && !keepsOldData;
+        isPostponed = keepsOldData;
+        if (hasEnded && applied.index() > latestIndex()) {
+            applied(0);
+        }
+    }
+
     /** Records applied entries, and takes a snapshot if one is due. */
     public void applied(long lengthBytes) {
         bytesSinceSnapshot += lengthBytes;
@@ -183,12 +200,13 @@ public final class Snapshotter {
 
     /**
      * Returns whether the log must be kept, because it has data that the state lacks until this node is updated. For
-     * skipped fields and events, the log is kept only up to a limit.
+     * skipped fields and events, and for a rollback, the log is kept only up to a limit.
      */
     private boolean isLogNeeded() {
+        boolean isForRollback = isPostponed && !hasTakenAny && !isHeapFull && !isAfterRelease();
         return applied.skipped().isStateless()
                 || applied.needsLogForFailedEntities()
-                || (!applied.skipped().isEmpty()
+                || ((isForRollback || !applied.skipped().isEmpty())
                         && (bytesSinceSnapshot - thresholdBytes()) / SKIPPED_DATA_LOG_FACTOR
                                 < settings.snapshotAfterBytes());
     }
@@ -271,10 +289,12 @@ public final class Snapshotter {
         } else if (isInProgress()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));
         } else if (!applied.skipped().isEmpty()) {
-            replyTo.tell(outcome(
-                    SnapshotOutcome.Result.FAILED,
-                    Optional.of("This node's classes cannot represent " + applied.skipped()
-                            + ", so its state is incomplete. Update this node.")));
+            replyTo.tell(
+                    outcome(
+                            SnapshotOutcome.Result.FAILED,
+                            Optional.of(
+                                    "This node's classes cannot represent " + applied.skipped()
+                                            + ", so its state is incomplete. Update this node. If a field is no longer needed, declare it with @Removed.")));
         } else if (applied.needsLogForFailedEntities()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(FAILED_ENTITIES)));
         } else if (applied.index() == latestIndex || !applied.hasState()) {
@@ -322,6 +342,9 @@ public final class Snapshotter {
         EntryMetadata otherMetadata = metadataOfLog();
         Erasures erasures = applied.erasures();
         boolean anySize = isOfAnySize;
+        List<Omission> omissions = new ArrayList<>(applied.skipped().all());
+        Set<ClassSchema> used = applied.storedSchemas();
+        RemovedFields removedFields = applied.removedFields();
         StateVersion<?> version = applied.version();
         return content -> {
             EntryMetadata withViews =
@@ -332,9 +355,15 @@ public final class Snapshotter {
                 layout.write(
                         content,
                         anySize,
-                        schemas -> schemas.isEmpty()
-                                ? logMetadata
-                                : logMetadata.with(EntryMetadata.CLASS_SCHEMAS, schemas.toBytes()),
+                        schemas -> {
+                            used.addAll(schemas.all());
+                            SnapshotCodec.schemasOnDisk(content.state()).forEach(stored -> used.addAll(stored.all()));
+                            omissions.addAll(removedFields.forSnapshot(used));
+                            return SnapshotCodec.with(
+                                    SnapshotCodec.with(logMetadata, EntryMetadata.CLASS_SCHEMAS, schemas.toBytes()),
+                                    EntryMetadata.OMISSIONS,
+                                    UnknownDataTracker.toBytes(omissions));
+                        },
                         draft);
             } catch (CodecException e) {
                 throw new CompletionException(e);
@@ -355,8 +384,7 @@ public final class Snapshotter {
                             EntryMetadata.EARLIER_LOG_SCHEMAS,
                             applied.earlierSchemas().toBytes());
         }
-        byte[] omissions = applied.skipped().toBytes();
-        return omissions.length > 0 ? metadata.with(EntryMetadata.OMISSIONS, omissions) : metadata;
+        return metadata;
     }
 
     /** Computes the checksum of the current state in the background. It is the same on all replicas. */
@@ -407,6 +435,7 @@ public final class Snapshotter {
         stateBytes = reason.isEmpty() ? draft.lengthBytes() : Math.max(stateBytes, draft.lengthBytes());
         if (reason.isEmpty()) {
             latestIndex = Math.max(latestIndex, inProgressIndex);
+            hasTakenAny = true;
             probe.record(Optional.empty());
         }
         SnapshotOutcome.Result result = reason.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;

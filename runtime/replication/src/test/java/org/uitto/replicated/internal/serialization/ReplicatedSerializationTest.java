@@ -42,6 +42,7 @@ import org.uitto.log.StorageId;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.Lineages;
@@ -82,6 +83,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
@@ -373,6 +375,10 @@ class ReplicatedSerializationTest {
                                 true)),
                         162,
                         "05" + here + "ac0261e263e4" + "020708" + "01"),
+                Arguments.of(
+                        new Comparison(new ReleaseReport(HERE, 7, 300, true)),
+                        162,
+                        "06" + here + "0700000000000000" + "ac02" + "01"),
                 Arguments.of(new Comparison(new SnapshotRequest(HERE, 300)), 162, "03" + here + "ac02"),
                 Arguments.of(
                         new Comparison(new SnapshotOffer(
@@ -534,6 +540,23 @@ class ReplicatedSerializationTest {
 
         assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
         assertEquals(OldVersions.UNKNOWN, ((ReplicaStatus) read(155, hexOf(status))).oldVersions());
+    }
+
+    @Test
+    void theTaggedStatusHasTheCheckOfTheRelease() throws KryoSerializationException {
+        TaggedStatus status = new TaggedStatus(new ReplicaStatus(
+                leading().group(),
+                0,
+                false,
+                0,
+                "",
+                FailedEntities.NONE,
+                Optional.empty(),
+                OldVersions.NONE,
+                List.of(),
+                new ReleaseStatus(true, 3, true, List.of("first", "second"))));
+
+        assertEquals(status, read(511, hexOf(status)));
     }
 
     @Test

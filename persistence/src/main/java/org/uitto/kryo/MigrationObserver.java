@@ -1,0 +1,177 @@
+package org.uitto.kryo;
+
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.FieldSchema;
+import org.uitto.kryo.internal.schema.Reading;
+import org.uitto.kryo.internal.schema.RecordField;
+
+/**
+ * Observes the records of one class that a replica reads. If the constructor changes a stored value, the data still needs that code: it is
+ * reported as an old version, and the change is recorded in {@link ClassVersions}. If an earlier release has recorded such a change that
+ * this one can no longer make, the data is refused. One per serializer and Kryo instance.
+ */
+@SuppressWarnings("ReferenceEquality") // Schemas are interned, and a miss only repeats a lookup.
+final class MigrationObserver {
+    private static final int MAX_EXAMINED = 1_000;
+
+    /** A kind of change, whose inputs are determined once. */
+    private record Change(ClassShapes schemas, int field, BitSet fieldsWithValues) {}
+
+    private final Class<?> type;
+    private final ClassSchema own;
+    private final RecordField[] fields;
+    private final Function<Object[], Record> constructor;
+    private final UittoKryo kryo;
+    private final ClassVersions versions;
+    private final Set<Change> examined = new HashSet<>();
+
+    private @Nullable ClassSchema latestSchema;
+    private int latestCount;
+    private List<Reading> earlier = List.of();
+
+    MigrationObserver(
+            Class<?> type,
+            ClassSchema own,
+            RecordField[] fields,
+            Function<Object[], Record> constructor,
+            UittoKryo kryo) {
+        this.type = type;
+        this.own = own;
+        this.fields = fields;
+        this.constructor = constructor;
+        this.kryo = kryo;
+        this.versions = kryo.schemas().versions();
+    }
+
+    /**
+     * Checks a record that was just read.
+     *
+     * @param values the arguments of its constructor
+     * @param dropped the stored fields that it lacks, and whose values were not the default
+     */
+    void onRead(Record record, Object[] values, ClassSchema written, List<FieldSchema> dropped) {
+        if (written != latestSchema || versions.count() != latestCount) {
+            latestSchema = written;
+            latestCount = versions.count();
+            earlier = versions.migrationsOfValues(written);
+        }
+        // Projections have no such listener, and must be able to read events of any age.
+        for (int i = 0; i < earlier.size() && kryo.readContext().versionListener() != null; i++) {
+            requireMigration(earlier.get(i), values, dropped);
+        }
+        if (ClassVersions.mayMigrate(type)) {
+            for (int i = 0; i < fields.length; i++) {
+                if (!hasValue(record, i, values[i])) {
+                    kryo.readContext().reportOtherVersion(type);
+                    recordChange(record, values, written, i);
+                }
+            }
+        }
+    }
+
+    private void requireMigration(Reading reading, Object[] values, List<FieldSchema> dropped) {
+        boolean isNested = !reading.oldSchemas().isEmpty();
+        // Otherwise, a class with both fields and no code may be the release before the migration.
+        Stream<FieldSchema> unused = isNested && !ClassVersions.mayMigrate(type)
+                ? withValues(values).stream().mapToObj(own.parts()::get)
+                : Stream.empty();
+        Optional<String> source = Stream.concat(dropped.stream(), unused)
+                .filter(reading::hasInput)
+                .map(FieldSchema::name)
+                .filter(name -> !kryo.schemas().isRemovedWithoutMigration(own.id(), name))
+                .findFirst();
+        for (int i = 0; i < fields.length && source.isPresent(); i++) {
+            if (reading.hasOutput(own.parts().get(i))
+                    && (isNested ? oldSchemas().containsAll(reading.oldSchemas()) : isDefault(values, i))) {
+                throw new KryoException("In such data, an earlier release has filled " + fields[i].name() + " of "
+                        + type.getName() + " from " + source.get() + ". " + ClassVersions.remedy(source.get()));
+            }
+        }
+    }
+
+    private void recordChange(Record record, Object[] values, ClassSchema written, int output) {
+        BitSet candidates = withValues(values);
+        if (examined.size() >= MAX_EXAMINED || !examined.add(new Change(schemas(), output, candidates))) {
+            return;
+        }
+        Set<String> oldSchemas = isDefault(values, output) ? Set.of() : oldSchemas();
+        if (isDefault(values, output) || !oldSchemas.isEmpty()) {
+            Set<String> inputs = candidates.stream()
+                    .filter(i -> i != output && dependsOn(record, output, values, i))
+                    .mapToObj(i -> fields[i].name())
+                    .collect(Collectors.toSet());
+            versions.add(new Reading(written, own, inputs, Set.of(fields[output].name()), oldSchemas));
+        }
+    }
+
+    /** Constructs the record again without one value. If the constructor insists on that, it may use it. */
+    @SuppressWarnings("NullAway") // A default may be null.
+    private boolean dependsOn(Record record, int output, Object[] values, int input) {
+        Object[] others = new Object[fields.length];
+        try {
+            for (int i = 0; i < others.length; i++) { // Copies, because the constructor may modify a collection.
+                others[i] = i == input || values[i] == null
+                        ? fields[i].absent()
+                        : KryoCodec.of(kryo).wake(serialized(values[i]));
+            }
+            return !hasValue(
+                    constructor.apply(others), output, fields[output].getter().invoke(record));
+        } catch (Throwable e) {
+            ApplicationExceptionPolicy.contain(e);
+            return true;
+        }
+    }
+
+    /** A defensive copy of a class without {@code equals} has the same bytes. */
+    private boolean hasValue(Record record, int field, @Nullable Object expected) {
+        try {
+            Object actual = fields[field].getter().invoke(record);
+            return Objects.deepEquals(actual, expected)
+                    || (actual != null && expected != null && serialized(actual).hasBytesOf(serialized(expected)));
+        } catch (Throwable e) {
+            ApplicationExceptionPolicy.contain(e);
+            return false;
+        }
+    }
+
+    private RestingValue serialized(Object value) {
+        Output scratch = kryo.takeScratch();
+        RestingValue bytes = RestingValue.of(kryo, value, scratch);
+        kryo.releaseScratch(scratch);
+        return bytes;
+    }
+
+    private boolean isDefault(Object[] values, int field) {
+        return Objects.equals(fields[field].absent(), values[field]);
+    }
+
+    private BitSet withValues(Object[] values) {
+        BitSet found = new BitSet();
+        for (int i = 0; i < fields.length; i++) {
+            found.set(i, !isDefault(values, i));
+        }
+        return found;
+    }
+
+    private ClassShapes schemas() {
+        return Objects.requireNonNull(kryo.readContext().schemas());
+    }
+
+    private Set<String> oldSchemas() {
+        return versions.oldSchemasIn(schemas().all());
+    }
+}

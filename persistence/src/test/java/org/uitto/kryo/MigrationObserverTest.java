@@ -1,0 +1,196 @@
+package org.uitto.kryo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.uitto.kryo.internal.schema.VersionDifferences;
+
+/** Reads stored values with the releases before, during and after a migration. */
+@SuppressWarnings("NullAway") // Fields that are not used yet are null.
+final class MigrationObserverTest {
+    record Added(int euros, long cents) {}
+
+    record Filling(int euros, long cents) {
+        Filling {
+            cents = cents == 0 ? euros * 100L : cents;
+        }
+    }
+
+    @Removed("euros")
+    record Cents(long cents) {}
+
+    @SchemaVersion(2)
+    record Declared(int euros, long cents) {
+        Declared {
+            cents = cents == 0 ? euros * 100L : cents;
+        }
+    }
+
+    @SchemaVersion(value = 2, oldestReadable = 2)
+    @Removed("euros")
+    record DeclaredCents(long cents) {}
+
+    @SchemaVersion(value = 2, oldestReadable = 3)
+    record Invalid() {}
+
+    record City(String city) {}
+
+    record Address(String city, String zip) {}
+
+    record Flat(String zip, City address) {}
+
+    record Moving(String zip, Address address) {
+        Moving {
+            address = address.zip() == null ? new Address(address.city(), zip) : address;
+        }
+    }
+
+    record NotMoving(String zip, Address address) {}
+
+    @Removed("zip")
+    record Moved(Address address) {}
+
+    static final class Counter {
+        final int count;
+
+        Counter(int count) {
+            this.count = count;
+        }
+    }
+
+    record Copying(List<String> names, Counter counter) {
+        Copying {
+            names = new ArrayList<>(names);
+            counter = new Counter(counter.count);
+        }
+    }
+
+    record Unmarked(int euros, List<Integer> history) {}
+
+    record Appending(int euros, List<Integer> history, boolean isMigrated) {
+        Appending {
+            if (!isMigrated) {
+                history.add(euros);
+                isMigrated = true;
+            }
+        }
+    }
+
+    private final List<ActorSystem> systems = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        systems.forEach(ActorSystem::terminate);
+    }
+
+    @Test
+    void aDeclaredVersionIsOldUntilItIsRewrittenAndIsRefusedIfThatReleaseIsSkipped() throws Exception {
+        StoredValue old = StoredValue.of(release(Added.class).rest(new Added(0, 7)));
+        KryoCodec second = release(Declared.class);
+        KryoCodec third = release(DeclaredCents.class);
+
+        StoredValue rewritten = StoredValue.of(old.rewrite(second, new HashSet<>(), new HashSet<>()));
+
+        assertEquals(List.of(Declared.class.getName()), old.otherVersions(second));
+        assertEquals(List.of(), rewritten.otherVersions(second));
+        assertEquals(new Added(0, 7), read(rewritten, release(Added.class)));
+        assertEquals(new DeclaredCents(7), read(rewritten, third));
+        assertRefused(old, third, "oldestReadable = 2");
+    }
+
+    @Test
+    void aClassMustReadItsOwnVersion() {
+        String error = assertThrows(
+                        Exception.class, () -> release(Invalid.class).rest(new Invalid()))
+                .toString();
+
+        assertTrue(error.contains("@SchemaVersion"), error);
+    }
+
+    @Test
+    void aValueThatTheConstructorChangesIsOldAlthoughItsSchemaIsNot() throws Exception {
+        KryoCodec first = release(Added.class);
+        KryoCodec second = release(Filling.class);
+        StoredValue old = StoredValue.of(first.rest(new Added(5, 0)));
+        StoredValue migrated = StoredValue.of(second.rest(new Filling(5, 0)));
+
+        assertEquals(List.of(Filling.class.getName()), old.otherVersions(second));
+        assertEquals(List.of(), migrated.otherVersions(second));
+
+        KryoCodec third = after(second, Cents.class);
+        assertRefused(old, third, "Restore the field euros");
+        assertEquals(new Cents(500), read(migrated, third));
+        assertEquals(new Cents(0), read(StoredValue.of(first.rest(new Added(0, 0))), third));
+        assertEquals(new Added(5, 0), read(old, after(second, Added.class)));
+    }
+
+    @Test
+    void aMigrationIntoANestedRecordCannotBeRemovedTooEarly() throws Exception {
+        Flat flat = new Flat("90100", new City("Oulu"));
+        StoredValue old = StoredValue.of(release(Flat.class, City.class).rest(flat));
+        KryoCodec second = release(Moving.class, Address.class);
+
+        assertEquals(List.of(Address.class.getName(), Moving.class.getName()), old.otherVersions(second));
+
+        KryoCodec third = after(second, Moved.class, Address.class);
+        assertRefused(old, third, "Restore the field zip");
+        assertRefused(old, after(second, NotMoving.class, Address.class), "Restore the field zip");
+        assertEquals(
+                new Moved(new Address("Oulu", "90100")), read(StoredValue.of(second.rest(read(old, second))), third));
+        assertEquals(flat, read(old, after(second, Flat.class, City.class)));
+    }
+
+    @Test
+    void aConstructorThatModifiesItsArgumentDoesSoOnce() throws Exception {
+        StoredValue old = StoredValue.of(release(Unmarked.class).rest(new Unmarked(5, new ArrayList<>())));
+
+        assertEquals(new Appending(5, List.of(5), true), read(old, release(Appending.class)));
+    }
+
+    @Test
+    void aDefensiveCopyIsNoMigration() throws Exception {
+        KryoCodec codec = release(Copying.class, Counter.class);
+
+        assertEquals(
+                List.of(),
+                StoredValue.of(codec.rest(new Copying(List.of("a"), new Counter(1))))
+                        .otherVersions(codec));
+    }
+
+    private static Object read(StoredValue value, KryoCodec codec) throws KryoSerializationException {
+        return value.value(codec, new VersionDifferences<>());
+    }
+
+    private static void assertRefused(StoredValue value, KryoCodec codec, String remedy) {
+        String error = assertThrows(KryoSerializationException.class, () -> read(value, codec))
+                .getMessage();
+        assertTrue(error.contains(remedy), error);
+    }
+
+    /** Returns a release that has restored a snapshot of {@code earlier}. */
+    private KryoCodec after(KryoCodec earlier, Class<?>... classes) {
+        KryoCodec codec = release(classes);
+        codec.versions().restore(earlier.versions().toBytes());
+        return codec;
+    }
+
+    private KryoCodec release(Class<?>... classes) {
+        Map<String, Integer> ids = new HashMap<>();
+        for (Class<?> type : classes) {
+            ids.put("uitto.kryo.registrations.\"" + type.getName() + "\"", 2000 + ids.size());
+        }
+        ActorSystem system = ActorSystem.create("release", ConfigFactory.parseMap(ids));
+        systems.add(system);
+        return KryoCodec.get(system);
+    }
+}

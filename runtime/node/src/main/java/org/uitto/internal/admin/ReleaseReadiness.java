@@ -1,0 +1,66 @@
+package org.uitto.internal.admin;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.FailedEntities.Failure;
+import org.uitto.replicated.OldVersions.Place;
+import org.uitto.replicated.ReplicaStatus;
+
+/** Decides whether a starting replica serves less than a peer, which a rolling update would stop next. A fault that they share does not count. */
+final class ReleaseReadiness {
+    private ReleaseReadiness() {}
+
+    /** Returns whether the decision needs the status of the peers. */
+    static boolean isInDoubt(ReplicaStatus own) {
+        return own.release().isChecking() || own.release().unreadableCount() > 0;
+    }
+
+    /** Returns why {@code own} is not ready, given the peers that serve requests. */
+    static Optional<String> obstacle(ReplicaStatus own, List<ReplicaStatus> peers) {
+        List<ReplicaStatus> checked =
+                peers.stream().filter(peer -> !peer.release().isChecking()).toList();
+        return checked.stream()
+                .filter(peer -> servesMore(peer, own))
+                .findFirst()
+                .map(peer -> describe(own, peer))
+                .or(() -> Optional.of("it is still checking whether its release can read the stored data.")
+                        .filter(reason -> own.release().isChecking() && !checked.isEmpty()));
+    }
+
+    private static boolean servesMore(ReplicaStatus peer, ReplicaStatus own) {
+        FailedEntities failed = peer.failedEntities();
+        List<String> failedIds = failed.named().stream().map(Failure::entityId).toList();
+        // A failure without an event is listed only by the replica that has used the entity.
+        return unreadableCountOf(peer) < own.release().unreadableCount()
+                || (failed.count() == failedIds.size()
+                        && own.failedEntities().named().stream()
+                                .anyMatch(each -> !each.event().isEmpty() && !failedIds.contains(each.entityId())));
+    }
+
+    /** Before Uitto 0.6, a node reports unreadable records and commands only as old versions. */
+    private static long unreadableCountOf(ReplicaStatus peer) {
+        if (peer.group().version() >= ProtocolVersion.SIXTH) {
+            return peer.release().unreadableCount();
+        }
+        Set<Place> uncounted = Set.of(Place.DISK_STORE, Place.STASH, Place.MESSAGES);
+        return peer.oldVersions().found().stream().anyMatch(use -> uncounted.contains(use.place()))
+                ? Long.MAX_VALUE
+                : peer.failedEntities().count();
+    }
+
+    private static String describe(ReplicaStatus own, ReplicaStatus peer) {
+        return Stream.concat(
+                        own.release().incompatibilities().stream(),
+                        own.failedEntities().named().stream().limit(1).map(Failure::text))
+                .collect(Collectors.joining(
+                        " | ",
+                        "its release cannot read data that node " + peer.group().node()
+                                + " serves. Roll it back, or correct it: ",
+                        ""));
+    }
+}

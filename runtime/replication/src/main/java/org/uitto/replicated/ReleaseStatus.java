@@ -1,0 +1,31 @@
+package org.uitto.replicated;
+
+import java.util.List;
+
+/**
+ * The result of comparing the application's release on one node with the data of one replica; see {@code docs/operate/releases.md}.
+ *
+ * @param isChecking whether the check that follows a start is still running
+ * @param unreadableCount the entities, stashed commands and durable messages whose stored data this release cannot read or apply
+ * @param skipsData whether values are stored that this release has no field or class for
+ * @param incompatibilities the causes with their remedies; at most {@value #MAX_NAMED}. The node's log has all
+ */
+public record ReleaseStatus(
+        boolean isChecking, long unreadableCount, boolean skipsData, List<String> incompatibilities) {
+    /** The maximum number of incompatibilities that a replica names. */
+    public static final int MAX_NAMED = 20;
+
+    /** Nothing was found. A node before Uitto 0.6 always has this status. */
+    public static final ReleaseStatus COMPATIBLE = new ReleaseStatus(false, 0, false, List.of());
+
+    private static final int MAX_TEXT_CHARS = 600;
+
+    /** Limits the list, and shortens each text to one line of 600 characters. */
+    public ReleaseStatus {
+        incompatibilities = incompatibilities.stream()
+                .limit(MAX_NAMED)
+                .map(text -> text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS))
+                        .replaceAll("\\p{Cntrl}", " "))
+                .toList();
+    }
+}

@@ -1,0 +1,358 @@
+package org.uitto.rocksdb.internal;
+
+import static org.awaitility.Awaitility.waitAtMost;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.Operations;
+import org.uitto.Raft;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityErasure;
+import org.uitto.entity.EntitySplitting;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.Removed;
+import org.uitto.log.NodeId;
+import org.uitto.reach.internal.PortAllocator;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.role.GroupStatus.Role;
+
+/** Deploys releases on real nodes and rolls them back, as {@code docs/operate/releases.md} describes. */
+class ReleaseTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final EntityTypeKey<Grant> KEY = EntityTypeKey.create(Grant.class, "Account");
+    private static final long READ = -1;
+
+    /** Sets the credit unless it is {@link #READ}, and replies with the state. */
+    record Grant(long credit, ActorRef<String> replyTo) implements KryoSerializable {}
+
+    /** The event and the state. Its classes share one id. */
+    interface Account extends KryoSerializable {}
+
+    record Plain(int level) implements Account {}
+
+    record Credit(int level, long credit) implements Account {}
+
+    @Removed("credit")
+    record Dropped(int level) implements Account {}
+
+    record Retyped(String level, String credit) implements Account {}
+
+    private record Release(LongFunction<Account> events, UnaryOperator<Account> handler) {
+        static final Release PLAIN = new Release(credit -> new Plain(1), event -> event);
+        static final Release CREDIT = new Release(credit -> new Credit(1, credit), event -> event);
+        static final Release DROPPED = new Release(credit -> new Dropped(1), event -> event);
+        static final Release RETYPED = new Release(credit -> new Retyped("", ""), event -> event);
+        static final Release FAULTY = new Release(CREDIT.events, event -> {
+            throw new IllegalStateException("faulty handler");
+        });
+    }
+
+    private static final class AccountBehavior extends ReplicatedBehavior<Grant, Account, Account> {
+        private final Release release;
+
+        AccountBehavior(Release release) {
+            this.release = release;
+        }
+
+        @Override
+        protected Account emptyState() {
+            return release.events.apply(0);
+        }
+
+        @Override
+        protected CommandHandler<Grant, Account, Account> commandHandler() {
+            return (state, grant) -> grant.credit() == READ
+                    ? Effect().reply(grant.replyTo(), state.toString())
+                    : Effect()
+                            .persist(release.events.apply(grant.credit()))
+                            .thenReply(grant.replyTo(), Account::toString);
+        }
+
+        @Override
+        protected EventHandler<Account, Account> eventHandler() {
+            return (state, event) -> release.handler.apply(event);
+        }
+    }
+
+    private final Map<String, String> addresses = new TreeMap<>();
+    private final Map<String, ActorSystem<Void>> running = new HashMap<>();
+    private String store = "disk";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @AfterEach
+    void stop() {
+        running.values()
+                .forEach(system -> CoordinatedShutdown.get(system)
+                        .run(
+                                CoordinatedShutdown.unknownReason(),
+                                Optional.of(CoordinatedShutdown.PhaseActorSystemTerminate())));
+        running.values().forEach(system -> await(system.getWhenTerminated()));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void dataIsConvertedOnlyWhenAllMembersRunTheRelease(String kind) {
+        store = kind;
+        startWithCredit(500, "a", "b", "c");
+        addresses.keySet().forEach(this::snapshot);
+        var before = status("c").group().log().snapshot();
+
+        deploy("c", Release.DROPPED);
+        lead("c");
+        grant("ben", 0);
+        assertEquals(before, status("c").group().log().snapshot());
+        assertTrue(hasOldStates("c"));
+
+        snapshot("c");
+        deploy("c", Release.CREDIT);
+        lead("c");
+        assertCredit(500);
+
+        addresses.keySet().forEach(node -> deploy(node, Release.DROPPED));
+        waitAtMost(TIMEOUT).until(() -> {
+            grant("ben", 0);
+            return addresses.keySet().stream().noneMatch(this::hasOldStates);
+        });
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void anIncompatibleReleaseStopsAtItsFirstNode(String kind) {
+        store = kind;
+        startWithCredit(500, "a", "b", "c");
+        addresses.keySet().forEach(this::snapshot);
+
+        restart("c", Release.RETYPED);
+        awaitRefusal("c", "String, not long. Restore its type");
+        assertEquals(2, status("c").release().incompatibilities().size());
+        long term = status("c").group().term();
+        waitAtMost(TIMEOUT).until(() -> {
+            requestLeadership("c");
+            return status("c").group().term() > term;
+        });
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertCredit(500));
+
+        deploy("c", Release.CREDIT);
+        lead("c");
+        assertCredit(500);
+    }
+
+    @Tag("thorough")
+    @Test
+    void aFaultThatAllNodesShareDoesNotBlockItsRepair() {
+        store = "heap";
+        startWithCredit(500, "a", "b", "c");
+
+        restart("c", Release.FAULTY);
+        awaitRefusal("c", "faulty handler");
+        restart("b", Release.FAULTY);
+        restart("a", Release.FAULTY);
+        addresses.keySet().forEach(this::awaitReady);
+
+        deploy("c", Release.CREDIT);
+        addresses.keySet().forEach(this::awaitReady);
+        lead("c");
+        assertCredit(500);
+    }
+
+    @Test
+    void anUnusedFieldCanBeRolledBackAndDeployedAgain() {
+        startWithCredit(0, "a");
+        grant("ben", 0);
+
+        deploy("a", Release.PLAIN);
+        EntityErasure erasure = EntityErasure.of(system("a"));
+        await(erasure.erase(KEY, "ben", TIMEOUT));
+        assertEquals(
+                List.of(), await(erasure.awaitCompletion(KEY, "ben", TIMEOUT)).outstanding());
+        split();
+
+        deploy("a", Release.CREDIT);
+        assertCredit(0);
+    }
+
+    @Tag("thorough")
+    @Test
+    void theValuesOfAFieldAreKeptAfterARollbackUntilTheyAreGivenUp() {
+        startWithCredit(500, "a");
+        snapshot("a");
+
+        for (String kind : List.of("disk", "heap")) {
+            store = kind;
+            deploy("a", Release.PLAIN);
+            String error = assertThrows(CompletionException.class, this::split).toString();
+            assertTrue(error.contains("Nothing has moved") && error.contains("@Removed"), error);
+            assertEquals(new Plain(1).toString(), grant("anna", READ));
+        }
+        assertEquals(SnapshotOutcome.Result.FAILED, requestSnapshot("a"));
+
+        deploy("a", Release.CREDIT);
+        assertCredit(500);
+        deploy("a", Release.DROPPED);
+        split();
+        assertEquals(new Dropped(1).toString(), grant("anna", READ));
+    }
+
+    private void startWithCredit(long credit, String... nodes) {
+        List.of(nodes).forEach(node -> addresses.put(node, "127.0.0.1:" + PortAllocator.next()));
+        List.of(nodes).forEach(node -> restart(node, Release.CREDIT));
+        List.of(nodes).forEach(this::awaitReady);
+        lead("a");
+        grant("anna", credit);
+        long index = status("a").appliedIndex();
+        waitAtMost(TIMEOUT)
+                .until(() -> Stream.of(nodes).allMatch(node -> status(node).appliedIndex() >= index));
+    }
+
+    private void deploy(String node, Release release) {
+        restart(node, release);
+        awaitReady(node);
+    }
+
+    /** The comparison of replicas is off, because it would repair a state of this size in any case. */
+    private void restart(String node, Release release) {
+        if (running.containsKey(node)) {
+            system(node).terminate();
+            await(system(node).getWhenTerminated());
+        }
+        Config config = ConfigFactory.parseString(
+                """
+                include required(classpath("uitto.conf"))
+                uitto.kryo.registrations."%s" = 3000
+                uitto { comparison.interval = off, erasure.delay = 10 ms, journal.segment-size = 1 MiB, store.min-free-space = 1 MiB }
+                """.formatted(release.events.apply(0).getClass().getName()));
+        Map<String, Object> own = Map.of(
+                "uitto.node",
+                node,
+                "uitto.members",
+                addresses,
+                "uitto.entities.store",
+                store,
+                "uitto.data-directory",
+                folder.resolve(node).toString());
+        running.put(
+                node,
+                ActorSystem.create(
+                        Behaviors.empty(),
+                        "accounts",
+                        ConfigFactory.load(ConfigFactory.parseMap(own).withFallback(config))));
+        ClusterSharding.get(system(node)).init(Entity.of(KEY, context -> new AccountBehavior(release)));
+    }
+
+    private List<String> reasons(String node) {
+        return await(operations(node).readiness(Duration.ofSeconds(10))).reasons();
+    }
+
+    private void awaitReady(String node) {
+        waitAtMost(TIMEOUT).until(() -> reasons(node), List::isEmpty);
+    }
+
+    private void awaitRefusal(String node, String cause) {
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> reasons(node).toString(),
+                        text -> text.contains("its release cannot read data that node") && text.contains(cause));
+    }
+
+    private boolean hasOldStates(String node) {
+        OldVersions versions = status(node).oldVersions();
+        return !versions.isComplete()
+                || versions.found().stream().anyMatch(use -> use.place() != OldVersions.Place.EVENTS);
+    }
+
+    private void requestLeadership(String node) {
+        await(operations(node).transferLeadership(KEY.group(), Optional.of(new NodeId(node)), TIMEOUT));
+    }
+
+    private void lead(String node) {
+        waitAtMost(TIMEOUT).until(() -> {
+            requestLeadership(node);
+            return status(node).group().role() == Role.LEADER;
+        });
+    }
+
+    private SnapshotOutcome.Result requestSnapshot(String node) {
+        return await(operations(node).takeSnapshot(KEY.group(), addressOf(node), TIMEOUT))
+                .result();
+    }
+
+    private void snapshot(String node) {
+        assertEquals(SnapshotOutcome.Result.TAKEN, requestSnapshot(node));
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> status(node).group(),
+                        group -> group.log().snapshot().isPresent()
+                                && group.disk().writesUnderWay() == 0);
+    }
+
+    private void split() {
+        await(EntitySplitting.of(system("a")).split(KEY, KEY.sliceOf("anna"), TIMEOUT));
+    }
+
+    private void assertCredit(long credit) {
+        assertEquals(new Credit(1, credit).toString(), grant("anna", READ));
+    }
+
+    private String grant(String id, long credit) {
+        return await(ClusterSharding.get(system("a"))
+                .entityRefFor(KEY, id)
+                .<String>ask(replyTo -> new Grant(credit, replyTo), TIMEOUT));
+    }
+
+    private ReplicaStatus status(String node) {
+        return await(operations(node).status(KEY.group(), addressOf(node), TIMEOUT));
+    }
+
+    private String addressOf(String node) {
+        return Objects.requireNonNull(addresses.get(node));
+    }
+
+    private Operations operations(String node) {
+        return Raft.get(system(node)).operations();
+    }
+
+    private ActorSystem<Void> system(String node) {
+        return Objects.requireNonNull(running.get(node));
+    }
+
+    private static <T> T await(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+}

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import org.uitto.internal.census.NodeRequests;
 import org.uitto.internal.hosting.ActorSystemEnvironment;
 import org.uitto.log.Lineage;
 import org.uitto.log.store.NotedNumber;
@@ -370,6 +371,17 @@ class ArchitectureTest {
             .haveNameNotMatching(".*\\.(DefaultImplementationLoader|RandomSeeder)(\\$.*)?")
             .should()
             .callMethodWhere(target(nameMatching("(try)?[sS]etAccessible|privateLookupIn")));
+
+    /** Only the census knows which nodes understand these requests, and what a missing reply means. */
+    @ArchTest
+    static final ArchRule ONLY_THE_CENSUS_ASKS_FOR_STORED_GROUPS = noClasses()
+            .that()
+            .resideOutsideOfPackage("org.uitto.internal.census")
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "is a request of the census",
+                    call -> call.getTargetOwner().isAssignableTo(NodeRequests.class)
+                            && Set.of("storedGroups", "clusterName").contains(call.getName())));
 
     @ArchTest
     static final ArchRule NO_CATCH_ALL_PACKAGES =

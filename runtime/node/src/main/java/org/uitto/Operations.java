@@ -196,7 +196,7 @@ public final class Operations {
         return retirement(name, timeout).run();
     }
 
-    RetirementOperation retirement(String name, Duration timeout) {
+    private RetirementOperation retirement(String name, Duration timeout) {
         return new RetirementOperation(system, nodes, search, messages::proxyOf, new GroupId(name), timeout);
     }
 

@@ -72,10 +72,6 @@ public final class AdminClient implements NodeRequests {
         this.backupLogins = logins.forBackups();
     }
 
-    ActorSystem<?> system() {
-        return system;
-    }
-
     Remoting remoting() {
         return remoting;
     }
@@ -276,12 +272,6 @@ public final class AdminClient implements NodeRequests {
                             ? groups(directory, Optional.of(collected.get(collected.size() - 1)), collected, timeout)
                             : CompletableFuture.completedFuture(new Groups(collected, false, found.version()));
                 });
-    }
-
-    /** Requests the status of all replicas of the node at {@code contact}. */
-    public CompletionStage<NodeReplicas> node(String contact, Duration timeout) {
-        return groups(contact, timeout)
-                .thenCompose(groups -> collected(groups, group -> status(group, contact, false, timeout)));
     }
 
     /** Requests the status of the given local replicas. */

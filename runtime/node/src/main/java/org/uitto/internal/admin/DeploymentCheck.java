@@ -13,9 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.pekko.pattern.Patterns;
 import org.uitto.backup.internal.SliceOwners;
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.NodeCensus;
@@ -37,8 +35,6 @@ public final class DeploymentCheck {
         UNRESPONSIVE
     }
 
-    private static final Duration PAUSE = Duration.ofMillis(100);
-
     private final AdminClient admin;
     private final Function<GroupId, List<String>> contacts;
 
@@ -49,39 +45,6 @@ public final class DeploymentCheck {
     public DeploymentCheck(AdminClient admin, Function<GroupId, List<String>> contacts) {
         this.admin = admin;
         this.contacts = contacts;
-    }
-
-    /**
-     * Returns whether the group of {@code replica} has no data yet, because its bootstrap waits for a voter. If a voter does not run the
-     * group, waits up to {@code timeout} for the replicas that are loading their logs.
-     *
-     * @param contact the address of {@code replica}
-     */
-    public CompletionStage<Boolean> awaitsBootstrap(GroupStatus replica, String contact, Duration timeout) {
-        return awaitsBootstrap(replica, contact, timeout, Deadline.in(admin.system(), timeout));
-    }
-
-    private CompletionStage<Boolean> awaitsBootstrap(
-            GroupStatus replica, String contact, Duration timeout, Deadline deadline) {
-        boolean isLoading = replica.role() == GroupStatus.Role.RECOVERING;
-        if (!isLoading && !(isEmpty(replica) && replica.leader().isEmpty())) {
-            return completedFuture(false);
-        }
-        return StageResults.all(ask(replica, timeout)).thenCompose(voters -> {
-            if (!isLoading && !voters.contains(Voter.LOADING)) {
-                return completedFuture(awaitsBootstrap(voters));
-            } else if (!voters.contains(Voter.ABSENT) || voters.contains(Voter.MAY_HAVE_LOG) || deadline.isExpired()) {
-                return completedFuture(false);
-            }
-            return CompletionStageConverter.of(
-                            admin.system(),
-                            Patterns.after(
-                                    PAUSE,
-                                    admin.system(),
-                                    () -> admin.status(replica.group(), contact, false, timeout)))
-                    .thenCompose(status -> awaitsBootstrap(status.group(), contact, timeout, deadline))
-                    .exceptionally(failure -> false);
-        });
     }
 
     private static boolean awaitsBootstrap(List<Voter> voters) {

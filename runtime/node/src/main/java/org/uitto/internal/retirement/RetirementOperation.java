@@ -68,12 +68,6 @@ public record RetirementOperation(
                 .thenCompose(stored -> inGroups(cluster, false).thenApply(waiting -> new Retirement(stored, waiting)));
     }
 
-    /** Returns whether all nodes confirm that they have none of its data. */
-    public CompletionStage<Boolean> isDeleted() {
-        return survey().thenCompose(cluster -> inNodes(cluster, Step.LIST))
-                .handle((stored, failure) -> stored != null && stored.isEmpty());
-    }
-
     /** Returns what was deleted. */
     public CompletionStage<Retirement> run() {
         return survey().thenCompose(cluster -> plan(cluster)

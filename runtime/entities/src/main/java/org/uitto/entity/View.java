@@ -25,8 +25,8 @@ import org.uitto.entity.internal.view.ViewLimitException;
  * @param <Value> the type of the rows' values, which are serialized like states
  */
 public final class View<State, Value> {
-    /** The maximum number of rows of one entity in one view. */
-    public static final int MAX_ROWS_PER_ENTITY = 100;
+    /** The maximum number of rows of one entity in one view. At most 100 may have the same key, and all together may take 4 MiB. */
+    public static final int MAX_ROWS_PER_ENTITY = 10_000;
 
     /** The maximum serialized size of a row's value. */
     public static final int MAX_VALUE_BYTES = 8_192;

@@ -1,5 +1,8 @@
 package org.uitto.entity;
 
+import java.util.TreeSet;
+import java.util.List;
+import java.util.Collection;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -42,62 +45,103 @@ public final class ViewQuery<Value> {
     /** The maximum number of entities that {@link #skipFailed} omits in one group. */
     public static final int MAX_SKIPPED_ENTITIES = 1_000;
 
+/** The maximum number of {@link #prefixes}. */
+public static final int MAX_PREFIXES = 5_000;
+
+/** The maximum size of all {@link #prefixes} together; see {@link Key#MAX_BYTES}. */
+public static final int MAX_PREFIXES_BYTES = 100_000;
+
+/** The maximum argument of {@link #skip}. */
+public static final int MAX_SKIPPED_ROWS = 1_000_000;
+
+/** The maximum number of values that one call of {@link #distinct} returns. */
+public static final int MAX_DISTINCT_VALUES = 10_000;
+
     private final ViewReader<Value> reader;
     private final ViewRange range;
+private final int skipCount;
     private final ViewReader.Options options;
 
     ViewQuery(ViewReader<Value> reader) {
-        this(reader, ViewRange.ALL, new ViewReader.Options(Consistency.linearizable(), null));
+        this(reader, ViewRange.ALL, 0, new ViewReader.Options(Consistency.linearizable(), null));
     }
 
-    private ViewQuery(ViewReader<Value> reader, ViewRange range, ViewReader.Options options) {
+    private ViewQuery(ViewReader<Value> reader, ViewRange range, int skipCount, ViewReader.Options options) {
         this.reader = reader;
-        this.range = range;
+        this.range = range;this.skipCount = skipCount;
         this.options = options;
     }
 
     /** Returns a copy that selects the keys whose first parts are equal to these. */
     public ViewQuery<Value> prefix(@Nullable Object @Nullable ... parts) {
-        return with(Key.of(parts).toBytes(), range.from(), range.until());
-    }
+        return with(new ViewRange(Key.of(parts).toBytes(), range.from(), range.until(), range.isDescending())); }
+
+    /**
+     * Returns a copy that selects the keys that start with any of these, and orders them by the rest of the key and the entity id. It replaces
+     * a {@link #prefix}. Its cursors stay valid for other prefixes. Needs protocol version 6.
+     *
+     * @param prefixes up to {@value #MAX_PREFIXES} within {@link #MAX_PREFIXES_BYTES}, with the same number of parts. An empty collection selects no row
+     * @throws IllegalArgumentException otherwise
+     */
+public ViewQuery<Value> prefixes(Collection<Key> prefixes) {
+Set<Key> different = new TreeSet<>(prefixes);
+requireInRange("The number of prefixes", different.size(), 0, MAX_PREFIXES);
+if (different.stream().map(key -> key.parts().size()).distinct().count() > 1) {
+throw new InvalidArgumentException("The prefixes of a query must all have the same number of parts");
+}
+List<byte[]> encoded = different.stream().map(Key::toBytes).toList();
+requireInRange("The size of all prefixes in bytes", encoded.stream().mapToInt(bytes -> bytes.length).sum(), 0, MAX_PREFIXES_BYTES);
+return with(range.merging(encoded));
+}
+
+    /**
+     * Returns a copy whose first page and stream start after this many rows. A page with a cursor and {@link #count} ignore it. Needs protocol
+     * version 6.
+     *
+     * @throws IllegalArgumentException unless the number is from 0 to {@value #MAX_SKIPPED_ROWS}
+     */
+public ViewQuery<Value> skip(int rowCount) {
+requireInRange("The number of rows to skip", rowCount, 0, MAX_SKIPPED_ROWS);
+return new ViewQuery<>(reader, range, rowCount, options);
+}
+
+private static void requireInRange(String subject, int value, int min, int max) {
+if (value < min || value > max) { throw new InvalidArgumentException(subject + " must be from " + min + " to " + max + ", but is " + value); }
+}
 
     /** Returns a copy with an inclusive lower bound. */
     public ViewQuery<Value> from(@Nullable Object @Nullable ... parts) {
-        return with(range.prefix(), Key.of(parts).toBytes(), range.until());
+        return with(range.withBounds(Key.of(parts).toBytes(), range.until()));
     }
 
     /** Returns a copy with an exclusive lower bound. */
     public ViewQuery<Value> after(@Nullable Object @Nullable ... parts) {
-        return with(range.prefix(), following(Key.of(parts)), range.until());
+        return with(range.withBounds(following(Key.of(parts)), range.until()));
     }
 
     /** Returns a copy with an inclusive upper bound. */
     public ViewQuery<Value> to(@Nullable Object @Nullable ... parts) {
-        return with(range.prefix(), range.from(), following(Key.of(parts)));
+        return with(range.withBounds(range.from(), following(Key.of(parts))));
     }
 
     /** Returns a copy with an exclusive upper bound. */
     public ViewQuery<Value> until(@Nullable Object @Nullable ... parts) {
-        return with(range.prefix(), range.from(), Key.of(parts).toBytes());
+        return with(range.withBounds(range.from(), Key.of(parts).toBytes()));
     }
 
     private static byte[] following(Key key) {
         return ViewKeys.concat(key.toBytes(), ViewRange.AFTER_ALL);
     }
 
-    private ViewQuery<Value> with(byte[] prefix, byte[] from, byte[] until) {
-        return new ViewQuery<>(reader, new ViewRange(prefix, from, until, range.isDescending()), options);
-    }
+    private ViewQuery<Value> with(ViewRange other) { return new ViewQuery<>(reader, other, skipCount, options); }
 
-    /** Returns a copy that starts with the highest key. The bounds keep their meaning. */
-    public ViewQuery<Value> descending() {
-        return new ViewQuery<>(reader, new ViewRange(range.prefix(), range.from(), range.until(), true), options);
-    }
+/** Returns a copy that starts with the highest key. The bounds keep their meaning. */
+    public ViewQuery<Value> descending() { return with(range.withDirection(true)); }
 
-    /** Returns a copy that reads each group at this level. A token comes from {@link ClusterSharding#token}. */
+/** Returns a copy that reads each group at this level. A token comes from {@link ClusterSharding#token}. */
     public ViewQuery<Value> withConsistency(Consistency level) {
         return new ViewQuery<>(
-                reader, range, new ViewReader.Options(Objects.requireNonNull(level), options.onSkipped()));
+                reader, range, skipCount, new ViewReader.Options(Objects.requireNonNull(level), options.onSkipped()));
     }
 
     /**
@@ -109,7 +153,7 @@ public final class ViewQuery<Value> {
      */
     public ViewQuery<Value> skipFailed(Consumer<Set<String>> onSkipped) {
         return new ViewQuery<>(
-                reader, range, new ViewReader.Options(options.level(), Objects.requireNonNull(onSkipped)));
+                reader, range, skipCount, new ViewReader.Options(options.level(), Objects.requireNonNull(onSkipped)));
     }
 
     /** Reads the first page; see {@link #page(int, Optional, Duration)}. */
@@ -126,16 +170,26 @@ public final class ViewQuery<Value> {
      * @throws IllegalArgumentException if the limit or the cursor is invalid, or the cursor is from another view, version, prefix or direction
      */
     public CompletionStage<ViewPage<Value>> page(int limit, Optional<String> cursor, Duration timeout) {
-        if (limit < 1 || limit > MAX_PAGE_ROWS) {
-            throw new InvalidArgumentException(
-                    "The page size must be from 1 to " + MAX_PAGE_ROWS + ", but is " + limit);
-        }
-        ViewRange rest =
+        requireInRange("The page size", limit, 1, MAX_PAGE_ROWS);
+ViewRange rest =
                 cursor.map(text -> range.following(reader.keys(), text)).orElse(range);
-        return reader.page(rest, limit, options, timeout);
+        return reader.page(rest, cursor.isPresent() ? 0 : skipCount, limit, options, timeout);
     }
 
-    /** Counts the rows, in a time that grows with their number. */
+    /**
+     * Reads the different values of the key part that follows the {@link #prefix}, in the order of the query and as {@link Key#parts} returns
+     * them. For more, repeat it with the last one as an exclusive bound. Needs protocol version 6.
+     *
+     * @param limit the maximum number of values, from 1 to {@value #MAX_DISTINCT_VALUES}
+     * @throws IllegalArgumentException if the limit is invalid, or the query has {@link #prefixes} or {@link #skip}
+     */
+public CompletionStage<List<@Nullable Object>> distinct(int limit, Duration timeout) {
+requireInRange("The number of distinct values", limit, 1, MAX_DISTINCT_VALUES);
+if (range.isMerged() || skipCount > 0) { throw new InvalidArgumentException("distinct cannot be combined with prefixes or skip. Use one prefix, and a bound such as after"); }
+return reader.distinct(range, limit, options, timeout);
+}
+
+/** Counts the rows without reading their values. With the disk store or {@link #prefixes}, the time grows with their number. */
     public CompletionStage<Long> count(Duration timeout) {
         return reader.count(range, options, timeout);
     }

@@ -1,5 +1,6 @@
 package org.uitto.scaladsl;
 
+import org.uitto.entity.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,13 @@ public final class Views {
             return new Query<>(delegate.prefix(parts));
         }
 
-        /** Sets an inclusive lower bound. */
+        /** Selects the keys that start with any of these, ordered by the rest of the key. */
+public Query<Value> prefixes(scala.collection.Iterable<Key> prefixes) { return new Query<>(delegate.prefixes(CollectionConverters.asJavaCollection(prefixes))); }
+
+/** Starts the first page after this many rows. */
+public Query<Value> skip(int rowCount) { return new Query<>(delegate.skip(rowCount)); }
+
+/** Sets an inclusive lower bound. */
         public Query<Value> from(@Nullable Object... parts) {
             return new Query<>(delegate.from(parts));
         }
@@ -110,7 +117,12 @@ public final class Views {
                             ExecutionContext.parasitic$.MODULE$);
         }
 
-        /** Counts the rows. */
+        /** Reads the different values of the key part that follows the prefix. */
+public Future<Seq<Object>> distinct(int limit, Timeout timeout) {
+return FutureConverters.asScala(delegate.distinct(limit, durationOf(timeout))).map(parts -> CollectionConverters.asScala(parts).toSeq(), ExecutionContext.parasitic$.MODULE$);
+}
+
+/** Counts the rows. */
         public Future<Long> count(Timeout timeout) {
             return FutureConverters.asScala(delegate.count(durationOf(timeout)));
         }

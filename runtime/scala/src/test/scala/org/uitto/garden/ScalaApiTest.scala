@@ -155,6 +155,12 @@ class ScalaApiTest {
     val page = await(withoutModule.page(1, None, timeout))
     assertEquals(Seq("bean", "kale"), (page.rows ++ await(withoutModule.page(1, page.next, timeout)).rows).map(_.value.name))
     assertEquals(2L, await(withoutModule.count(timeout)).longValue)
+
+    val sizes = Seq(Key(Garden.Small), Key(Garden.Large))
+    assertEquals(Seq("pea", "kale"), await(large.prefixes(sizes).skip(1).page(2)).rows.map(_.value.name))
+    assertEquals(Seq("kale", "pea"), await(withoutModule.prefixes(sizes).skip(1).page(2, None, timeout)).rows.map(_.value.name))
+    assertEquals(Seq[Any](0L, 2L, 3L), await(large.skipFailed(ids => assertEquals(Set.empty[String], ids)).distinct(5)))
+    assertEquals(Seq[Any](3L, 2L), await(withoutModule.skipFailed(ids => assertEquals(Set.empty[String], ids)).distinct(5, timeout)))
     assertEquals(2, await(withoutModule.source(timeout).runWith(Sink.seq)).size)
   }
 

@@ -1,5 +1,6 @@
 package org.uitto.store.internal;
 
+import java.util.function.Predicate;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,12 @@ public interface StoreView extends AutoCloseable {
     /** Like {@link #scan}, starting with the highest key. */
     void scanDescending(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor);
 
-    /** Releases the data that only this view retains. Idempotent, and does not wait for reads in progress. */
+    /** Scans in either direction, and need not read the values. */
+default void scanKeys(byte[] from, byte[] until, boolean isDescending, Predicate<byte[]> visitor) {
+if (isDescending) { scanDescending(from, until, (key, value) -> visitor.test(key)); } else { scan(from, until, (key, value) -> visitor.test(key)); }
+}
+
+/** Releases the data that only this view retains. Idempotent, and does not wait for reads in progress. */
     @Override
     void close();
 }

@@ -1,5 +1,6 @@
 package org.uitto.rocksdb.internal;
 
+import java.util.function.Supplier;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +26,7 @@ final class RocksScan {
     private final ReadOptions options;
     private final EmptyRanges empty;
     private final boolean isDescending;
-    private final BiPredicate<byte[], byte[]> visitor;
+    private final BiPredicate<byte[], Supplier<byte[]>> visitor;
     private byte @Nullable [] lastKey;
     private boolean isStopped;
 
@@ -34,7 +35,7 @@ final class RocksScan {
             ReadOptions options,
             EmptyRanges empty,
             boolean isDescending,
-            BiPredicate<byte[], byte[]> visitor) {
+            BiPredicate<byte[], Supplier<byte[]>> visitor) {
         this.db = db;
         this.options = options;
         this.empty = empty;
@@ -67,7 +68,7 @@ final class RocksScan {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    private boolean visit(byte[] key, byte[] value) {
+    private boolean visit(byte[] key, Supplier<byte[]> value) {
         lastKey = key;
         isStopped = !visitor.test(key, value);
         return !isStopped;
@@ -94,7 +95,7 @@ final class RocksScan {
     }
 
     /** Returns whether {@code action} has stopped the iteration. */
-    private boolean iterate(Range range, int maxDeletedKeys, BiPredicate<byte[], byte[]> action)
+    private boolean iterate(Range range, int maxDeletedKeys, BiPredicate<byte[], Supplier<byte[]>> action)
             throws RocksDBException {
         try (Slice start = new Slice(range.from());
                 Slice end = new Slice(range.until());
@@ -108,7 +109,7 @@ final class RocksScan {
             } else {
                 entries.seek(range.from());
             }
-            while (entries.isValid() && action.test(entries.key(), entries.value())) {
+            while (entries.isValid() && action.test(entries.key(), entries::value)) {
                 if (isDescending) {
                     entries.prev();
                 } else {

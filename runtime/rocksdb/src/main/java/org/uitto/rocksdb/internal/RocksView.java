@@ -1,5 +1,7 @@
 package org.uitto.rocksdb.internal;
 
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.util.ArrayList;
@@ -92,10 +94,10 @@ final class RocksView implements StoreView {
 
     @Override
     public void scan(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {
-        scan(from, until, false, visitor);
+        scan(from, until, false, (key, value) -> visitor.test(key, value.get()));
     }
 
-    private void scan(byte[] from, byte[] until, boolean isDescending, BiPredicate<byte[], byte[]> visitor) {
+    private void scan(byte[] from, byte[] until, boolean isDescending, BiPredicate<byte[], Supplier<byte[]>> visitor) {
         read(db -> {
             new RocksScan(db, handle.options, emptyRanges, isDescending, visitor)
                     .run(new EmptyRanges.Range(from, until));
@@ -105,10 +107,13 @@ final class RocksView implements StoreView {
 
     @Override
     public void scanDescending(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor) {
-        scan(from, until, true, visitor);
+        scan(from, until, true, (key, value) -> visitor.test(key, value.get()));
     }
 
-    private <T> T read(RocksStore.Operation<T> operation) {
+    @Override
+public void scanKeys(byte[] from, byte[] until, boolean isDescending, Predicate<byte[]> visitor) { scan(from, until, isDescending, (key, value) -> visitor.test(key)); }
+
+private <T> T read(RocksStore.Operation<T> operation) {
         handle.references.retain();
         try {
             return store.run("read", operation);

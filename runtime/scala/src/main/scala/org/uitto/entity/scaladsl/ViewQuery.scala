@@ -25,6 +25,8 @@ final case class ViewPage[+Value](rows: Seq[ViewRow[Value]], next: Option[String
 final class ViewQuery[Value] private[scaladsl] (val asJava: javadsl.ViewQuery[Value]) {
   def prefix(parts: Any*): ViewQuery[Value] = new ViewQuery(asJava.prefix(parts: _*))
 
+  def prefixes(keys: Iterable[Key]): ViewQuery[Value] = new ViewQuery(asJava.prefixes(keys.asJavaCollection))
+
   def from(parts: Any*): ViewQuery[Value] = new ViewQuery(asJava.from(parts: _*))
 
   def after(parts: Any*): ViewQuery[Value] = new ViewQuery(asJava.after(parts: _*))
@@ -37,6 +39,11 @@ final class ViewQuery[Value] private[scaladsl] (val asJava: javadsl.ViewQuery[Va
 
   def withConsistency(level: Consistency): ViewQuery[Value] = new ViewQuery(asJava.withConsistency(level))
 
+  def skip(rowCount: Int): ViewQuery[Value] = new ViewQuery(asJava.skip(rowCount))
+
+  def skipFailed(onSkipped: Set[String] => Unit): ViewQuery[Value] =
+    new ViewQuery(asJava.skipFailed((ids: java.util.Set[String]) => onSkipped(ids.asScala.toSet)))
+
   def page(limit: Int, cursor: Option[String] = None)(implicit timeout: Timeout): Future[ViewPage[Value]] =
     asJava
       .page(limit, cursor.toJava, timeout.duration.toJava)
@@ -45,6 +52,9 @@ final class ViewQuery[Value] private[scaladsl] (val asJava: javadsl.ViewQuery[Va
 
   def count()(implicit timeout: Timeout): Future[Long] =
     asJava.count(timeout.duration.toJava).asScala.map(_.longValue)(ExecutionContext.parasitic)
+
+  def distinct(limit: Int)(implicit timeout: Timeout): Future[Seq[Any]] =
+    asJava.distinct(limit, timeout.duration.toJava).asScala.map[Seq[Any]](_.asScala.toVector)(ExecutionContext.parasitic)
 
   def source(implicit timeout: Timeout): Source[ViewRow[Value], NotUsed] = asJava.source(timeout.duration.toJava).asScala.map(rowOf)
 

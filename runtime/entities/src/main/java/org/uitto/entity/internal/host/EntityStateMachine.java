@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.host;
 
+import org.uitto.entity.internal.storage.ViewRowCheck;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -135,7 +136,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     + ". Its group has an earlier version, so nothing was persisted."
                     + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
         } else if (command instanceof Import || (activatedBy(command) != null && !(command instanceof Ring))) {
-            ViewIndex.requireValidRows(entities, own.state());
+            ViewRowCheck.requireValidRows(entities, own.state());
         }
         Decision<EntityEvent, EntityTable> decision = events.withEndOfLife(own)
                 .withGrowth(() ->

@@ -1,5 +1,8 @@
 package org.uitto.entity.internal.routing;
 
+import java.util.Arrays;
+import org.uitto.entity.internal.view.MergedPositions;
+import org.uitto.entity.internal.view.KeyCodec;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -43,9 +46,6 @@ public final class ViewReader<Value> {
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(25);
 
     private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(400);
-
-    /** A group is asked for its expected share of a page and this many standard deviations, so that a second round is rare. */
-    private static final int SPARE_DEVIATIONS = 3;
 
     /**
      * The settings of a query that select no rows.
@@ -95,7 +95,7 @@ public final class ViewReader<Value> {
                 .run(
                         new Options(Consistency.local(), null),
                         timeout,
-                        attempt -> attempt.ask(attempt.groups.get(0), ViewRange.ALL, 1))
+                        ViewAttempt::firstRow)
                 .thenApply(reply -> new ViewReader<>(router, key, name, reply.version(), Function.identity()));
     }
 
@@ -103,21 +103,28 @@ public final class ViewReader<Value> {
         return keys;
     }
 
-    public CompletionStage<ViewPage<Value>> page(ViewRange range, int limit, Options options, Duration timeout) {
-        return run(options, timeout, attempt -> attempt.page(range, limit, new ArrayList<>(), 1));
-    }
+    public CompletionStage<ViewPage<Value>> page(ViewRange range, int skipCount, int limit, Options options, Duration timeout) {
+return run(options, timeout, attempt -> attempt.page(range, skipCount, limit).thenApply(found -> new ViewPage<>(
+found.rows().stream().map(row -> decode(range, row)).toList(),
+found.hasMore() ? Optional.of(range.cursorOf(keys, found.rows().get(limit - 1).position())) : Optional.empty())));
+}
 
-    public CompletionStage<Long> count(ViewRange range, Options options, Duration timeout) {
-        ViewRange ascending = new ViewRange(range.prefix(), range.from(), range.until(), false);
-        return run(
-                options,
-                timeout,
-                attempt -> attempt.inAllGroups(group -> attempt.count(group, ascending, 0))
-                        .thenApply(counts ->
-                                counts.stream().mapToLong(Long::longValue).sum()));
-    }
+public CompletionStage<Long> count(ViewRange range, Options options, Duration timeout) {
+return run(options, timeout, attempt -> attempt.count(range.withDirection(false)));
+}
 
-    private <T> CompletionStage<T> run(Options options, Duration timeout, Function<Attempt, CompletionStage<T>> query) {
+public CompletionStage<List<@Nullable Object>> distinct(ViewRange range, int limit, Options options, Duration timeout) {
+return run(options, timeout, attempt -> attempt.distinct(range.withFurtherPart(), limit).thenApply(found -> {
+List<@Nullable Object> parts = new ArrayList<>();
+for (ViewReply.Row row : found.rows()) {
+int end = row.position().length - (range.isDescending() ? 0 : 1); // Without ViewRange.AFTER_ALL.
+parts.addAll(KeyCodec.decode(Arrays.copyOfRange(row.position(), range.prefix().length, end)));
+}
+return parts;
+}));
+}
+
+private <T> CompletionStage<T> run(Options options, Duration timeout, Function<ViewAttempt, CompletionStage<T>> query) {
         Deadline deadline = Deadline.in(router.node().system(), timeout);
         CompletableFuture<T> result = new CompletableFuture<>();
         new Runnable() {
@@ -128,7 +135,7 @@ public final class ViewReader<Value> {
             public void run() {
                 router.ask(
                                 deadline.remaining(),
-                                (layout, remaining) -> new Attempt(layout, options, deadline).run(query))
+                                (layout, remaining) -> new ViewAttempt(router.node(), key, name, version, layout, options, deadline).run(query))
                         .whenComplete((value, failure) -> {
                             if (failure == null) {
                                 result.complete(value);
@@ -155,123 +162,8 @@ public final class ViewReader<Value> {
         return result;
     }
 
-    /** The requests of a query with one layout. A split makes it start again. */
-    private final class Attempt {
-        private final GroupLayout layout;
-        private final List<SliceRange> groups;
-        private final Options options;
-        private final Set<String> skipped = new ConcurrentSkipListSet<>();
-        private final Set<SliceRange> groupsWithFailures = ConcurrentHashMap.newKeySet();
-        private final Deadline deadline;
-
-        Attempt(GroupLayout layout, Options options, Deadline deadline) {
-            this.layout = layout;
-            this.groups = layout.ranges();
-            this.options = options;
-            this.deadline = deadline;
-        }
-
-        <T> CompletionStage<T> run(Function<Attempt, CompletionStage<T>> query) {
-            Consumer<Set<String>> onSkipped = options.onSkipped;
-            return onSkipped == null
-                    ? query.apply(this)
-                    : query.apply(this).thenApply(result -> {
-                        if (!skipped.isEmpty()) {
-                            onSkipped.accept(Collections.unmodifiableSet(skipped));
-                        }
-                        return result;
-                    });
-        }
-
-        /** Skips failed entities only after no replica has been able to serve all. */
-        CompletionStage<ViewReply> ask(SliceRange group, ViewRange range, int limit) {
-            if (options.onSkipped == null) {
-                return send(group, range, limit, false);
-            } else if (groupsWithFailures.contains(group)) {
-                return send(group, range, limit, true).thenApply(reply -> {
-                    skipped.addAll(reply.skipped());
-                    return reply;
-                });
-            }
-            return send(group, range, limit, false).exceptionallyCompose(failure -> {
-                if (!(StageFailures.causeOf(failure) instanceof ViewUnavailable view) || view.isBuilding()) {
-                    return CompletableFuture.failedFuture(failure);
-                }
-                groupsWithFailures.add(group);
-                return ask(group, range, limit);
-            });
-        }
-
-        private CompletionStage<ViewReply> send(SliceRange group, ViewRange range, int limit, boolean skipsFailed) {
-            return router.node()
-                    .query(
-                            group.groupOf(key),
-                            EntityTypeRouter.consistencyIn(layout, group.number(), options.level),
-                            replyTo -> {
-                                var basic = new ViewRequest<>(
-                                        name,
-                                        version,
-                                        group.endSlice(),
-                                        range.lowest(),
-                                        range.end(),
-                                        range.isDescending(),
-                                        limit,
-                                        replyTo);
-                                var extended = new ExtendedViewRequest<>(basic, skipsFailed);
-                                return extended.hasOptions() ? extended : basic;
-                            },
-                            deadline.remaining());
-        }
-
-        <T> CompletionStage<List<T>> inAllGroups(Function<SliceRange, CompletionStage<T>> request) {
-            return StageResults.all(groups.stream().map(request).toList());
-        }
-
-        CompletionStage<Long> count(SliceRange group, ViewRange range, long before) {
-            return ask(group, range, ViewRequest.COUNT)
-                    .thenCompose(reply -> reply.stoppedAt().length == 0
-                            ? completedFuture(before + reply.count())
-                            : count(group, range.following(reply.stoppedAt()), before + reply.count()));
-        }
-
-        /**
-         * Adds the rows up to the first position at which a group has stopped, and continues there until the page is full.
-         *
-         * @param factor multiplies the groups' shares. It doubles with each round, because one group may have all rows
-         */
-        CompletionStage<ViewPage<Value>> page(ViewRange range, int limit, List<ViewReply.Row> rows, int factor) {
-            int missing = limit - rows.size();
-            Comparator<byte[]> order = range.order();
-            return inAllGroups(group -> ask(group, range, Math.min(missing, factor * shareOf(group, missing))))
-                    .thenCompose(replies -> {
-                        Optional<byte[]> stop = replies.stream()
-                                .map(ViewReply::stoppedAt)
-                                .filter(position -> position.length > 0)
-                                .min(order);
-                        replies.stream()
-                                .flatMap(reply -> reply.rows().stream())
-                                .filter(row -> stop.isEmpty() || order.compare(row.position(), stop.get()) <= 0)
-                                .sorted(Comparator.comparing(ViewReply.Row::position, order))
-                                .forEach(rows::add);
-                        if (rows.size() < limit && stop.isPresent()) {
-                            return page(range.following(stop.get()), limit, rows, Math.min(limit, 2 * factor));
-                        }
-                        return completedFuture(new ViewPage<>(
-                                rows.stream().limit(limit).map(this::decode).toList(),
-                                rows.size() > limit || stop.isPresent()
-                                        ? Optional.of(range.cursorOf(
-                                                keys, rows.get(limit - 1).position()))
-                                        : Optional.empty()));
-                    });
-        }
-
-        private static int shareOf(SliceRange group, int rowCount) {
-            double part = (double) (group.endSlice() - group.firstSlice()) / EntityTypeKey.SLICES;
-            return (int) (rowCount * part + SPARE_DEVIATIONS * Math.sqrt(rowCount * part * (1 - part))) + 3;
-        }
-
-        private ViewRow<Value> decode(ViewReply.Row row) {
-            return new ViewRow<>(row.entityId(), ViewKeys.keyOf(row.position()), values.apply(row.value()));
-        }
-    }
+private ViewRow<Value> decode(ViewRange range, ViewReply.Row row) {
+byte[] position = range.isMerged() ? MergedPositions.unmerged(row.position()) : row.position();
+return new ViewRow<>(ViewKeys.entityIdOf(position, 0), ViewKeys.keyOf(position), values.apply(row.value()));
+}
 }

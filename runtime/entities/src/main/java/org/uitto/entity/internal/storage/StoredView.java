@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.storage;
 
+import java.util.Collections;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.esotericsoftware.kryo.io.Input;
@@ -35,6 +36,11 @@ import org.uitto.store.internal.rows.RowKey;
 final class StoredView {
     private static final int MAX_KEYS_PER_STEP = 1_000;
     private static final int MAX_SORTED_CHANGES = 100_000;
+private static final int MAX_ROW_BYTES_PER_STEP = 8 << 20;
+
+/** Writing this many rows again costs less than reading them. */
+private static final int MAX_UNCOMPARED_ROWS = 4;
+
     private static final Logger LOG = LoggerFactory.getLogger(StoredView.class);
 
     /** The present rows of an entity, in this view and possibly others. */
@@ -114,11 +120,12 @@ final class StoredView {
         int endSlice = isBuilding ? EntityTypeKey.SLICES : uncheckedEnd;
         int maxCount = Math.min(MAX_KEYS_PER_STEP, store.maxTimerCount());
         List<Row> page = store.copy.read(view -> RecordRewriter.page(view, next, endSlice, maxCount));
-        List<Update> updates = updatesOf(page);
+        List<Update> updates = new ArrayList<>();
+int doneCount = addUpdates(page, updates);
         store(isBuilding ? updates : outdated(updates));
         next = page.isEmpty()
                 ? EntityKeys.ENTITY.first(0)
-                : page.get(page.size() - 1).key().next();
+                : page.get(doneCount - 1).key().next();
         if (isBuilding) {
             state.builtSlices = page.isEmpty() ? EntityTypeKey.SLICES : next.slice();
         } else if (state.checkedSlices >= 0 && !page.isEmpty()) {
@@ -129,17 +136,20 @@ final class StoredView {
         state.isReady = isOfCode && state.builtSlices == EntityTypeKey.SLICES;
     }
 
-    private List<Update> updatesOf(List<Row> page) {
-        List<Update> updates = new ArrayList<>();
-        for (Row row : page) {
-            if (row.key().kind().equals(EntityKeys.ENTITY)) {
+    /** Returns how much of the page it has handled, which is less than all if the entities have many rows. */
+private int addUpdates(List<Row> page, List<Update> updates) {
+int doneCount = 0;
+for (long rowBytes = 0; doneCount < page.size() && rowBytes < MAX_ROW_BYTES_PER_STEP; doneCount++) {
+Row row = page.get(doneCount);
+if (row.key().kind().equals(EntityKeys.ENTITY)) {
                 String id = EntityKeys.idOf(row.key());
                 EntityRecord record = store.codec.decode(id, row.value(), false).record;
                 updates.add(new Update(
                         row.key().slice(), id, record == null ? EntityRows.NONE : record.viewRows(id, function)));
-            }
-        }
-        return updates;
+rowBytes += updates.get(updates.size() - 1).rows.heapBytes();
+}
+}
+return doneCount;
     }
 
     /** Stores the rows of those entities for which {@code rowsOf} no longer fails, and returns whether there were any. */
@@ -239,16 +249,20 @@ final class StoredView {
     }
 
     /** Adds the changes that replace the rows of a list, and returns the new list. */
-    private byte @Nullable [] replace(byte @Nullable [] oldList, EntityRows rows, List<RowChange> changes) {
-        for (byte[] oldKey : keysIn(oldList)) {
-            if (!rows.contains(oldKey)) {
-                changes.add(new RowChange(oldKey, null));
-            }
-        }
-        return encode(rows, (key, value) -> changes.add(new RowChange(key, value)));
-    }
+private byte @Nullable [] replace(byte @Nullable [] oldList, EntityRows rows, List<RowChange> changes) {
+List<byte[]> kept = new ArrayList<>();
+for (byte[] oldKey : keysIn(oldList)) {
+if (rows.indexOf(oldKey) < 0) { changes.add(new RowChange(oldKey, null)); } else { kept.add(oldKey); }
+}
+if (kept.size() <= MAX_UNCOMPARED_ROWS) { return encode(rows, (key, value) -> changes.add(new RowChange(key, value))); }
+List<byte @Nullable []> oldValues = store.copy.read(view -> view.getAll(kept));
+return encode(rows, (key, value) -> {
+int same = Collections.binarySearch(kept, key, Arrays::compareUnsigned);
+if (same < 0 || !Arrays.equals(oldValues.get(same), value)) { changes.add(new RowChange(key, value)); }
+});
+}
 
-    private List<byte[]> entityKeysOf(List<Update> updates) {
+private List<byte[]> entityKeysOf(List<Update> updates) {
         return updates.stream()
                 .map(update -> keys.entityKey(update.slice, update.entityId))
                 .toList();

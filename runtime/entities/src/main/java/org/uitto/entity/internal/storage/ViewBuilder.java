@@ -15,6 +15,9 @@ import org.uitto.replicated.internal.memory.HeapMonitor;
 final class ViewBuilder {
     private static final int HEAP_ENTITIES_PER_STEP = 200;
 
+/** This many rows count as a further entity. */
+private static final int ROWS_PER_ENTITY = 20;
+
     private static final Duration SHORTAGE_PAUSE = Duration.ofSeconds(5);
 
     /** The disk store keeps its progress only in snapshots. It takes one at this interval, and at the end unless that was near. */
@@ -73,8 +76,7 @@ final class ViewBuilder {
             restOfSlice = restOfSlice == null ? table.entitiesIn(slice).iterator() : restOfSlice;
             if (restOfSlice.hasNext()) {
                 String id = restOfSlice.next().getKey();
-                index.put(id, table.find(slice, id));
-                left--;
+                left -= 1 + index.put(id, table.find(slice, id)) / ROWS_PER_ENTITY;
             } else {
                 restOfSlice = null;
                 slice++;

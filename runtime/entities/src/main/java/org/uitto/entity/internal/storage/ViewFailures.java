@@ -62,7 +62,7 @@ final class ViewFailures {
         }
     }
 
-    private boolean search(long failureCount, ViewScan.Source source) {
+    private boolean search(long failureCount, RowSource source) {
         String found = view.findFailure(source, index.functions.codec()).orElse(null);
         if (found == null) {
             view.cleanCount = failureCount;

@@ -43,12 +43,13 @@ public final class ViewIndex {
     /** Null for the heap store. */
     final @Nullable DiskStore store;
 
-    private final EntityTypeKey<?> key;
+    final EntityTypeKey<?> key;
 
-    private final StateMachineContext context;
+    final StateMachineContext context;
     private final StateStore.Setup setup;
     private final EntityStore.Host host;
-    private final List<ViewState> views;
+    final List<ViewState> views;
+private final StoredValue noValue;
 
     /** Null until the group has protocol version 5, and after {@link #close}. */
     private @Nullable ViewBuilder builder;
@@ -75,7 +76,7 @@ public final class ViewIndex {
         this.functions = functions;
         this.context = context;
         this.setup = Objects.requireNonNull(context.storage());
-        this.host = host;
+        this.host = host;this.noValue = StoredValue.of(functions.valueOf(""));
         this.unwritten = new UnwrittenRows(key);
         this.store = initial.isOnDisk() ? initial.disk().store() : null;
         this.views =
@@ -167,8 +168,8 @@ public final class ViewIndex {
         return committed;
     }
 
-    /** Replaces the rows of an entity by those of its committed record. */
-    void put(String entityId, @Nullable EntityRecord record) {
+    /** Replaces the rows of an entity by those of its committed record, and returns their number. */
+int put(String entityId, @Nullable EntityRecord record) {
         EntityRows own = record == null ? EntityRows.NONE : record.viewRows(entityId, functions);
         if (store == null) {
             rows = rows.with(key.sliceOf(entityId), entityId, own, false);
@@ -183,9 +184,10 @@ public final class ViewIndex {
             }
         }
         haveRowsChanged = true;
-    }
+return own.keys().length;
+}
 
-    /** Called after a step of the builder, which may have changed the stored rows. */
+/** Called after a step of the builder, which may have changed the stored rows. */
     void onStep() {
         haveRowsChanged = true;
     }
@@ -202,17 +204,17 @@ public final class ViewIndex {
     }
 
     /** Runs a query on all rows of the group; on another thread with the disk store. */
-    <T> CompletableFuture<T> read(Function<ViewScan.Source, T> query) {
+    <T> CompletableFuture<T> read(Function<RowSource, T> query) {
         return read(committed.rangeOrAll(), query);
     }
 
-    private <T> CompletableFuture<T> read(SliceRange slices, Function<ViewScan.Source, T> query) {
+    private <T> CompletableFuture<T> read(SliceRange slices, Function<RowSource, T> query) {
         DiskStore disk = store;
         if (disk == null) {
-            return completedFuture(query.apply(new ViewScan.Source(key, slices, rows, null, null)));
+            return completedFuture(query.apply(new RowSource(key, slices, rows, slices.equals(committed.rangeOrAll()), null, null)));
         }
         Supplier<ViewRows> recent = unwritten.snapshot();
-        return disk.query(stored -> query.apply(new ViewScan.Source(key, slices, recent.get(), stored, disk.codec)));
+        return disk.query(stored -> query.apply(new RowSource(key, slices, recent.get(), false, stored, disk.codec)));
     }
 
     /**
@@ -275,7 +277,7 @@ public final class ViewIndex {
     }
 
     private Object scan(
-            ViewState view, ViewScan.Source source, ExtendedViewRequest<?> request, boolean mayHaveFailures) {
+            ViewState view, RowSource source, ExtendedViewRequest<?> request, boolean mayHaveFailures) {
         int maxSkipped = request.skipsFailed() ? ViewQuery.MAX_SKIPPED_ENTITIES : 0;
         List<ViewReply.Row> failed =
                 mayHaveFailures ? view.failureRows(source, new byte[0], maxSkipped + 1) : List.of();
@@ -288,18 +290,10 @@ public final class ViewIndex {
                     view.view + " "
                             + view.findFailure(source, functions.codec()).orElseThrow() + excess);
         }
-        ViewRequest<?> basic = request.basic();
-        return ViewScan.run(
-                        source,
-                        view.view.version(),
-                        view.keys.key(ViewKeys.Kind.ROW, basic.from()),
-                        view.keys.key(ViewKeys.Kind.ROW, basic.until()),
-                        basic.isDescending(),
-                        Math.max(0, Math.min(basic.limit(), ViewQuery.MAX_PAGE_ROWS)))
-                .withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
+        return new ViewScan(source, view, request).run(noValue).withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
     }
 
-    private static String needsUpgrade(int version) {
+    static String needsUpgrade(int version) {
         return "needs protocol version " + version + ". Update all nodes, then run \"uitto upgrade\"";
     }
 
@@ -312,40 +306,8 @@ public final class ViewIndex {
         return new Rejection(code, "In " + setup.group() + ", " + text + ".");
     }
 
-    /** Throws an {@link IllegalArgumentException} if a command would disable a working view, or take its entity's rows beyond a limit. */
-    public static void requireValidRows(EntityTable before, EntityTable after) {
-        RecordChange change = after.lastChange();
-        if (change != null
-                && change.record != null
-                && !change.equals(before.lastChange())
-                && change.index.context.hasFifthVersion()) {
-            change.index.requireValidRows(before, change.entityId, change.record);
-        }
-    }
-
-    /** An entity that had the same fault before the command keeps working. */
-    private void requireValidRows(EntityTable before, String id, EntityRecord record) {
-        EntityRows own = record.viewRows(id, functions);
-        if (own.exceededLimit() != null && rowsIn(before, id).exceededLimit() == null) {
-            throw new IllegalArgumentException("Nothing was persisted, because " + own.exceededLimit() + ".");
-        }
-        for (ViewState view : views) {
-            RestingValue failure = own.failureIn(view.keys);
-            if (failure != null && isWorking(view) && rowsIn(before, id).failureIn(view.keys) == null) {
-                throw new IllegalArgumentException(
-                        "Nothing was persisted, because " + view.view + " cannot compute the new rows of entity \"" + id
-                                + "\": " + ViewState.reasonIn(StoredValue.of(failure), functions.codec())
-                                + ". Correct the command, or the view's function.");
-            }
-        }
-    }
-
-    private EntityRows rowsIn(EntityTable table, String id) {
-        EntityRecord record = table.find(key.sliceOf(id), id);
-        return record == null ? EntityRows.NONE : record.viewRows(id, functions);
-    }
-
-    private boolean isWorking(ViewState view) {
+    /** Returns whether a command must not disable the view. */
+boolean isWorking(ViewState view) {
         return (view.isReady || committed.count() == 0) && view.failure == null && !view.hasDifference();
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.storage;
 
+import org.uitto.kryo.RestingValue;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -15,23 +16,31 @@ import scala.math.Ordering$;
  * The rows of views that are on the heap: all of them, or with the disk store those of the entities that have changed since its last write.
  * Immutable.
  */
-record ViewRows(EntityMap<EntityRows> byEntity, TreeMap<byte[], EntityRows> byKey) {
+record ViewRows(EntityMap<EntityRows> byEntity, TreeMap<byte[], ViewRows.Value> byKey) {
     private static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
 
     static final ViewRows EMPTY =
             new ViewRows(EntityMap.empty(IdTrie.empty()), new TreeMap<>(Ordering$.MODULE$.comparatorToOrdering(ORDER)));
 
-    /** @param hidesStored whether the store may have earlier rows of the entity, so that it must be listed even without rows */
+    /** The value of a row, with the slice of its entity. */
+record Value(int slice, RestingValue bytes) {}
+
+/** @param hidesStored whether the store may have earlier rows of the entity, so that it must be listed even without rows */
     ViewRows with(int slice, String entityId, EntityRows rows, boolean hidesStored) {
         EntityRows before = byEntity.find(slice, entityId);
-        TreeMap<byte[], EntityRows> sorted = byKey;
-        for (byte[] key : (before == null ? EntityRows.NONE : before).keys()) {
-            sorted = sorted.removed(key);
-        }
-        for (byte[] key : rows.keys()) {
-            sorted = sorted.updated(key, rows);
-        }
-        if (hidesStored || rows.keys().length > 0) {
+        TreeMap<byte[], ViewRows.Value> sorted = byKey;
+        EntityRows old = before == null ? EntityRows.NONE : before;
+for (byte[] key : old.keys()) { sorted = rows.indexOf(key) < 0 ? sorted.removed(key) : sorted; }
+for (int i = 0; i < rows.keys().length; i++) {
+int same = old.indexOf(rows.keys()[i]);
+boolean isUnchanged = same >= 0 && old.values()[same].hasBytesOf(rows.values()[i]);
+if (same >= 0 && !hidesStored) { // The heap store holds one copy. No other thread reads its arrays.
+rows.keys()[i] = old.keys()[same];
+rows.values()[i] = isUnchanged ? old.values()[same] : rows.values()[i];
+}
+sorted = isUnchanged ? sorted : sorted.updated(rows.keys()[i], new Value(slice, rows.values()[i]));
+}
+if (hidesStored || rows.keys().length > 0) {
             return new ViewRows(byEntity.with(slice, entityId, rows, before == null), sorted);
         }
         return before == null ? this : new ViewRows(byEntity.without(slice, entityId), sorted);
@@ -43,8 +52,13 @@ record ViewRows(EntityMap<EntityRows> byEntity, TreeMap<byte[], EntityRows> byKe
                 byKey.filter(row -> range.contains(row._2().slice())));
     }
 
-    /** Returns the keys in {@code [from, until)}, each with the rows of its entity. */
-    Iterator<Tuple2<byte[], EntityRows>> range(byte[] from, byte[] until, boolean isDescending) {
+    int countBelow(byte[] key) { return byKey.rangeImpl(Option.empty(), Option.apply(key)).size(); }
+
+/** Returns the key that has {@code index} lower ones. */
+byte[] keyAt(int index) { return byKey.drop(index).firstKey(); }
+
+/** Returns the keys in {@code [from, until)}, with their values. */
+    Iterator<Tuple2<byte[], ViewRows.Value>> range(byte[] from, byte[] until, boolean isDescending) {
         if (!isDescending) {
             return CollectionConverters.asJava(
                     byKey.iteratorFrom(from).takeWhile(row -> ORDER.compare(row._1(), until) < 0));

@@ -1,116 +1,141 @@
 package org.uitto.entity.internal.storage;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.BiPredicate;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.view.EntityRows;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Predicate;
+import org.uitto.entity.internal.view.ExtendedViewRequest;
+import org.uitto.entity.internal.view.KeyCodec;
+import org.uitto.entity.internal.view.MergedPositions;
 import org.uitto.entity.internal.view.ViewKeys;
+import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.internal.storage.RowSource.Found;
 import org.uitto.kryo.StoredValue;
-import org.uitto.store.internal.StoreView;
-import scala.Tuple2;
 
-/** Merges a range of the rows on the heap with the same range in a store. It does a bounded amount of work, and is used once. */
+/** Serves one request for the rows of a view, with a bounded amount of work. Blocks if there is a store, and is used once. */
 final class ViewScan {
-    private static final int MAX_EXAMINED_ROWS = 10_000;
+private static final int MAX_EXAMINED_ROWS = 10_000;
 
-    /** With one more row, a reply still fits into a message that is not chunked. */
-    private static final int MAX_REPLY_BYTES = 48_000;
+/** With one more row, a reply still fits into a message that is not chunked. */
+private static final int MAX_REPLY_BYTES = 48_000;
 
-    /**
-     * The rows that a replica has at one moment.
-     *
-     * @param stored null for the heap store. It may be newer than {@code recent}
-     */
-    record Source(
-            EntityTypeKey<?> key,
-            SliceRange slices,
-            ViewRows recent,
-            @Nullable StoreView stored,
-            @Nullable StoredEntityCodec codec) {}
+private final RowSource source;
+private final ViewState view;
+private final ExtendedViewRequest<?> request;
+private final ViewRange range;
+private final boolean isCount;
+private final int limit;
+private final List<ViewReply.Row> rows = new ArrayList<>();
+private byte[] lastPosition = {};
+private int examinedCount;
+private int count;
+private int lengthBytes;
+private boolean isStopped;
 
-    private final Source source;
-    private final boolean isDescending;
-    private final int limit;
-    private final Iterator<Tuple2<byte[], EntityRows>> recent;
-    private final List<ViewReply.Row> rows = new ArrayList<>();
-    private @Nullable Tuple2<byte[], EntityRows> nextRecent;
-    private byte[] lastKey = {};
-    private int examinedCount;
-    private int count;
-    private int lengthBytes;
-    private boolean isStopped;
+ViewScan(RowSource source, ViewState view, ExtendedViewRequest<?> request) {
+ViewRequest<?> basic = request.basic();
+this.source = source; this.view = view; this.request = request;
+this.range = new ViewRange(new byte[0], basic.from(), basic.until(), basic.isDescending(), request.prefixes(), request.after());
+this.isCount = basic.limit() <= ViewRequest.COUNT;
+int maxCount = request.maxCount() > 0 ? request.maxCount() : Integer.MAX_VALUE;
+this.limit = isCount ? maxCount : Math.min(basic.limit(), ViewQuery.MAX_PAGE_ROWS);
+}
 
-    private ViewScan(Source source, byte[] from, byte[] until, boolean isDescending, int limit) {
-        this.source = source;
-        this.isDescending = isDescending;
-        this.limit = limit;
-        this.recent = source.recent.range(from, until, isDescending);
-        this.nextRecent = recent.hasNext() ? recent.next() : null;
-    }
+/** @param noValue the value of a row that stands for a distinct key part */
+ViewReply run(StoredValue noValue) {
+if (request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT) { addDistinct(noValue); }
+else if (range.isMerged()) { addMerged(); }
+else if (isCount && source.hasOnlyRecent()) { countInTree(); }
+else { visit(range, !isCount, this::add); }
+return new ViewReply(view.view.version(), count, rows, isStopped ? lastPosition : new byte[0], List.of());
+}
 
-    /** Reads the keys in {@code [from, until)}; see {@link ViewRequest}. Blocks if there is a store. */
-    static ViewReply run(Source source, int version, byte[] from, byte[] until, boolean isDescending, int limit) {
-        ViewScan scan = new ViewScan(source, from, until, isDescending, limit);
-        StoreView stored = source.stored;
-        if (stored != null && Arrays.compareUnsigned(from, until) < 0) {
-            BiPredicate<byte[], byte[]> visitor = (key, value) -> scan.addRecentUpTo(key) && scan.addStored(key, value);
-            if (isDescending) {
-                stored.scanDescending(from, until, visitor);
-            } else {
-                stored.scan(from, until, visitor);
-            }
-        }
-        scan.addRecentUpTo(isDescending ? from : until);
-        return new ViewReply(
-                version, scan.count, scan.rows, scan.isStopped ? positionOf(scan.lastKey) : new byte[0], List.of());
-    }
+private byte[] keyAt(byte[] position) { return view.keys.key(ViewKeys.Kind.ROW, position); }
 
-    private boolean addRecentUpTo(byte[] end) {
-        while (!isStopped
-                && nextRecent != null
-                && Arrays.compareUnsigned(nextRecent._1(), end) * (isDescending ? -1 : 1) <= 0) {
-            byte[] key = nextRecent._1();
-            EntityRows entity = nextRecent._2();
-            add(key, source.slices.contains(entity.slice()), () -> StoredValue.of(entity.valueOf(key)));
-            nextRecent = recent.hasNext() ? recent.next() : null;
-        }
-        return !isStopped;
-    }
+private void visit(ViewRange part, boolean needsValues, Predicate<Found> visitor) {
+source.visit(keyAt(part.lowest()), keyAt(part.end()), part.isDescending(), needsValues, visitor);
+}
 
-    private boolean addStored(byte[] key, byte[] value) {
-        String entityId = ViewKeys.entityIdOf(key, ViewKeys.PREFIX_BYTES);
-        int slice = source.key.sliceOf(entityId);
-        boolean isCurrent =
-                source.slices.contains(slice) && source.recent.byEntity().find(slice, entityId) == null;
-        add(key, isCurrent, () -> Objects.requireNonNull(source.codec).decodeValue(value));
-        return !isStopped;
-    }
+/** Returns whether to continue. */
+private boolean add(Found found) {
+if (request.through().length > 0 && range.order().compare(found.position(), request.through()) > 0) { return false; }
+isStopped = examinedCount++ == MAX_EXAMINED_ROWS || (found.isCurrent() && (count == limit || lengthBytes >= MAX_REPLY_BYTES));
+if (isStopped) { return false; }
+lastPosition = found.position();
+count += found.isCurrent() ? 1 : 0;
+if (found.isCurrent() && !isCount) {
+StoredValue value = found.value().get();
+rows.add(new ViewReply.Row(lastPosition, value));
+lengthBytes += ViewKeys.PREFIX_BYTES + lastPosition.length + value.lengthBytes();
+}
+return true;
+}
 
-    private void add(byte[] key, boolean isCurrent, Supplier<StoredValue> value) {
-        boolean isCount = limit == ViewRequest.COUNT;
-        isStopped = examinedCount++ == MAX_EXAMINED_ROWS
-                || (isCurrent && !isCount && (count == limit || lengthBytes >= MAX_REPLY_BYTES));
-        if (isStopped) {
-            return;
-        }
-        lastKey = key;
-        count += isCurrent ? 1 : 0;
-        if (isCurrent && !isCount) {
-            ViewReply.Row row = new ViewReply.Row(positionOf(key), value.get());
-            rows.add(row);
-            lengthBytes += key.length + row.value().lengthBytes();
-        }
-    }
+/** Takes logarithmic time, because the tree knows the sizes of its branches. */
+private void countInTree() {
+ViewRange counted = request.through().length == 0 ? range : range.through(request.through());
+int first = source.recent().countBelow(keyAt(counted.lowest()));
+int end = source.recent().countBelow(keyAt(counted.end()));
+count = Math.max(0, Math.min(limit, end - first));
+isStopped = end - first > limit;
+if (isStopped) { lastPosition = RowSource.positionOf(source.recent().keyAt(range.isDescending() ? end - count : first + count - 1)); }
+}
 
-    private static byte[] positionOf(byte[] key) {
-        return Arrays.copyOfRange(key, ViewKeys.PREFIX_BYTES, key.length);
-    }
+/** Seeks once for each value. Its position is the end of the rows with that value, in the direction of the scan. */
+private void addDistinct(StoredValue noValue) {
+int offset = request.distinctOffset();
+int countBefore;
+do {
+countBefore = count;
+visit(count == 0 ? range : range.following(lastPosition), false, found -> {
+if (!found.isCurrent()) { return true; }
+byte[] start = Arrays.copyOf(found.position(), KeyCodec.endOfPart(found.position(), offset));
+add(new Found(range.isDescending() ? start : ViewKeys.concat(start, ViewRange.AFTER_ALL), true, () -> noValue));
+return false;
+});
+} while (count > countBefore);
+}
+
+private void addMerged() {
+Queue<PrefixRows> heads = new PriorityQueue<>(Comparator.comparing(each -> each.buffer.element().position(), range.order()));
+range.merged().stream().map(PrefixRows::new).filter(PrefixRows::hasNext).forEach(heads::add);
+while (!heads.isEmpty()) {
+PrefixRows first = heads.remove();
+if (!add(first.buffer.remove())) { return; } else if (first.hasNext()) { heads.add(first); }
+}
+}
+
+/** The rows of one merged prefix. It reads them in growing batches, because most prefixes add few rows to a page. */
+private final class PrefixRows {
+final Queue<Found> buffer = new ArrayDeque<>(1);
+private ViewRange rest;
+
+/** 0 after the last row. */
+private int batchSize;
+
+PrefixRows(byte[] prefix) {
+this.rest = range.partWith(prefix);
+this.batchSize = Math.min(limit, MAX_EXAMINED_ROWS) / range.merged().size() + 1;
+}
+
+boolean hasNext() {
+if (buffer.isEmpty() && batchSize > 0) {
+visit(rest, !isCount, found -> {
+byte[] merged = MergedPositions.of(rest.prefix(), found.position(), rest.prefix().length);
+buffer.add(new Found(merged, found.isCurrent(), found.value()));
+rest = buffer.size() == batchSize ? rest.following(found.position()) : rest;
+return buffer.size() < batchSize;
+});
+batchSize = buffer.size() < batchSize ? 0 : 2 * batchSize;
+}
+return !buffer.isEmpty();
+}
+}
 }

@@ -86,7 +86,7 @@ final class ViewState {
     }
 
     /** Returns why the view is disabled, if some entity has a failure row. Blocks if there is a store. */
-    Optional<String> findFailure(ViewScan.Source source, KryoCodec codec) {
+    Optional<String> findFailure(RowSource source, KryoCodec codec) {
         return failureRows(source, new byte[0], 1).stream()
                 .findFirst()
                 .map(row -> "is disabled, because the rows of entity \""
@@ -103,16 +103,13 @@ final class ViewState {
     }
 
     /** Returns the first failure rows that follow a position. Blocks if there is a store. */
-    List<ViewReply.Row> failureRows(ViewScan.Source source, byte[] after, int limit) {
+    List<ViewReply.Row> failureRows(RowSource source, byte[] after, int limit) {
         List<ViewReply.Row> rows = new ArrayList<>();
-        byte[] last = after;
-        do {
-            byte[] from = keys.key(ViewKeys.Kind.FAILURE, ViewKeys.concat(last, (byte) 0));
-            ViewReply found =
-                    ViewScan.run(source, view.version(), from, keys.key(ViewKeys.Kind.END), false, limit - rows.size());
-            rows.addAll(found.rows());
-            last = found.stoppedAt();
-        } while (last.length > 0 && rows.size() < limit);
-        return rows;
+        byte[] from = keys.key(ViewKeys.Kind.FAILURE, ViewKeys.concat(after, (byte) 0));
+source.visit(from, keys.key(ViewKeys.Kind.END), false, true, found -> {
+if (found.isCurrent()) { rows.add(new ViewReply.Row(found.position(), found.value().get())); }
+return rows.size() < limit;
+});
+return rows;
     }
 }

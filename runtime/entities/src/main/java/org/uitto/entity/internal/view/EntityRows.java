@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.RestingValue;
 
 /**
- * The rows of one state of an entity, in all views. The arrays must not be changed.
+ * The rows of one state of an entity, in all views. An element of the arrays may only be replaced by an equal one.
  *
- * @param keys see {@link ViewKeys}
+ * @param keys in ascending order; see {@link ViewKeys}
  * @param exceededLimit which limit the rows of a view exceed, in words; null if none
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -20,26 +20,12 @@ public record EntityRows(
 
     private static final int OVERHEAD_BYTES_PER_ROW = 200;
 
-    /** Returns the value for one of the arrays in {@link #keys}. */
-    public RestingValue valueOf(byte[] key) {
-        int index = 0;
-        while (keys[index] != key) {
-            index++;
-        }
-        return values[index];
-    }
+    /** Returns the index of the row with an equal key; negative if there is none. */
+public int indexOf(byte[] key) { return Arrays.binarySearch(keys, key, Arrays::compareUnsigned); }
 
-    /** Returns whether a row has an equal key. */
-    public boolean contains(byte[] key) {
-        for (byte[] each : keys) {
-            if (Arrays.equals(each, key)) {
-                return true;
-            }
-        }
-        return false;
-    }
+public int countIn(ViewKeys view) { return (int) Arrays.stream(keys).filter(view::contains).count(); }
 
-    /** Returns why the rows of a view are unknown; null if they are known. */
+/** Returns why the rows of a view are unknown; null if they are known. */
     public @Nullable RestingValue failureIn(ViewKeys view) {
         for (int i = 0; i < keys.length; i++) {
             if (ViewKeys.isFailure(keys[i]) && view.contains(keys[i])) {

@@ -263,7 +263,10 @@ public final class KeyCodec {
         return parts;
     }
 
-    private static @Nullable Object read(ByteBuffer input) {
+    /** Returns the end of the part that starts at {@code offset}, exclusive. */
+public static int endOfPart(byte[] bytes, int offset) { ByteBuffer input = ByteBuffer.wrap(bytes).position(offset); read(input); return input.position(); }
+
+private static @Nullable Object read(ByteBuffer input) {
         int tag = input.get();
         return switch (tag) {
             case NULL -> null;

@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.view;
 
+import java.util.List;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
@@ -13,9 +14,11 @@ import org.uitto.replicated.InvalidArgumentException;
  *
  * @param from follows the prefix in the lowest position, inclusive
  * @param until likewise, exclusive
+ * @param merged several prefixes instead of one. Its positions are then {@linkplain MergedPositions merged}
+ * @param after the merged position that precedes the first row; empty for none
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-public record ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDescending) {
+public record ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDescending, List<byte[]> merged, byte[] after) {
     /** Sorts after every part of a key. */
     public static final byte AFTER_ALL = -1;
 
@@ -23,7 +26,29 @@ public record ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDesc
 
     private static final int MAX_CURSOR_CHARS = 6_000;
 
-    public byte[] lowest() {
+    public ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDescending) { this(prefix, from, until, isDescending, List.of(), new byte[0]); }
+
+public ViewRange withBounds(byte[] newFrom, byte[] newUntil) { return new ViewRange(prefix, newFrom, newUntil, isDescending, merged, after); }
+
+public ViewRange withDirection(boolean descends) { return new ViewRange(prefix, from, until, descends, merged, after); }
+
+/** @param prefixes none may start with another. An empty list becomes a prefix that no key has */
+public ViewRange merging(List<byte[]> prefixes) {
+return new ViewRange(new byte[0], from, until, isDescending, prefixes.isEmpty() ? List.of(new byte[] {AFTER_ALL}) : prefixes, after);
+}
+
+public boolean isMerged() { return !merged.isEmpty(); }
+
+/** Returns the part that has one of the merged prefixes. */
+public ViewRange partWith(byte[] own) {
+ViewRange part = new ViewRange(own, from, until, isDescending);
+if (after.length == 0) { return part; }
+// An entity may have rows that differ only in their prefixes.
+byte[] rest = MergedPositions.restOf(after);
+return part.startingAt(rest, order().compare(MergedPositions.of(own, rest, 0), after) > 0);
+}
+
+public byte[] lowest() {
         return ViewKeys.concat(prefix, from);
     }
 
@@ -38,15 +63,24 @@ public record ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDesc
 
     /** Returns the part that follows {@code position} in this direction. */
     public ViewRange following(byte[] position) {
-        byte[] rest = Arrays.copyOfRange(position, prefix.length, position.length);
-        if (isDescending) {
-            return Arrays.compareUnsigned(rest, until) < 0 ? new ViewRange(prefix, from, rest, true) : this;
-        }
-        byte[] next = ViewKeys.concat(rest, (byte) 0);
-        return Arrays.compareUnsigned(next, from) > 0 ? new ViewRange(prefix, next, until, false) : this;
-    }
+        return isMerged() ? new ViewRange(prefix, from, until, isDescending, merged, position) : startingAt(Arrays.copyOfRange(position, prefix.length, position.length), false);
+}
 
-    /** Returns the cursor that follows a position in one version of a view. */
+/** Returns the part that ends with {@code position} in this direction. Not for merged prefixes. */
+public ViewRange through(byte[] position) {
+return withDirection(!isDescending).startingAt(Arrays.copyOfRange(position, prefix.length, position.length), true).withDirection(isDescending);
+}
+
+/** Returns the part whose keys are longer than the prefix. */
+public ViewRange withFurtherPart() { return from.length == 0 ? withBounds(new byte[] {1}, until) : this; }
+
+private ViewRange startingAt(byte[] rest, boolean isInclusive) {
+byte[] bound = isInclusive == isDescending ? ViewKeys.concat(rest, (byte) 0) : rest;
+if (isDescending) { return Arrays.compareUnsigned(bound, until) < 0 ? withBounds(from, bound) : this; }
+return Arrays.compareUnsigned(bound, from) > 0 ? withBounds(bound, until) : this;
+}
+
+/** Returns the cursor that follows a position in one version of a view. */
     public String cursorOf(ViewKeys view, byte[] position) {
         int restBytes = position.length - prefix.length;
         ByteBuffer cursor = ByteBuffer.allocate(Integer.BYTES + restBytes)
@@ -67,7 +101,7 @@ public record ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDesc
         }
         if (bytes.length > Integer.BYTES) {
             byte[] position = ViewKeys.concat(prefix, Arrays.copyOfRange(bytes, Integer.BYTES, bytes.length));
-            if (ByteBuffer.wrap(bytes).getInt() == checksumOf(view, position)) {
+            if (ByteBuffer.wrap(bytes).getInt() == checksumOf(view, position) && (!isMerged() || MergedPositions.isValid(position))) {
                 return following(position);
             }
         }
@@ -78,7 +112,7 @@ public record ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDesc
     private int checksumOf(ViewKeys view, byte[] position) {
         CRC32C checksum = new CRC32C();
         checksum.update(view.progressKey());
-        checksum.update(isDescending ? 1 : 0);
+        checksum.update((isDescending ? 1 : 0) + (isMerged() ? 2 : 0));
         checksum.update(position);
         return (int) checksum.getValue();
     }

@@ -63,8 +63,8 @@ public final class EntryMetadata {
     /** In a snapshot of the disk store: how far its records have been rewritten with the current classes. */
     public static final int REWRITE_PROGRESS = 26;
 
-    /** In a snapshot of the heap store, from protocol version 5: the views that its replica has built. */
-    public static final int BUILT_VIEWS = 27;
+    /** In a snapshot of the heap store, from protocol version 5: the views that its replica has built, in the format of their checksums. */
+    public static final int VIEW_CHECKSUMS = 27;
 
     /** The empty metadata. */
     public static final EntryMetadata NONE = new EntryMetadata(new TreeMap<>());

@@ -73,16 +73,21 @@ class ViewsPageTest {
             ViewQuery<Summary> tolerant = annas.skipFailed(ids -> out.println("Not listed: " + ids));
 
             ViewQuery<Summary> all = sharding.query(OpenOrders.VIEW);
-ViewQuery<Summary> feed =
-        all.prefixes(List.of(Key.of("anna"), Key.of("bert"))).descending();
-var secondPage = feed.skip(2).page(2, timeout); // order-3, order-1
-var total = feed.count(timeout); // 4
-var customers = all.distinct(100, timeout); // anna, bert
+            ViewQuery<Summary> feed =
+                    all.prefixes(List.of(Key.of("anna"), Key.of("bert"))).descending();
+            var secondPage = feed.skip(2).page(2, timeout); // order-3, order-1
+            var total = feed.count(timeout); // 4
+            var customers = all.distinct(100, timeout); // anna, bert
 
-assertEquals(List.of("order-3", "order-1"), secondPage.toCompletableFuture().get().rows().stream().map(ViewRow::entityId).toList());
-assertEquals(4, total.toCompletableFuture().get());
-assertEquals(List.of("anna", "bert"), customers.toCompletableFuture().get());
-assertEquals(3, tolerant.count(timeout).toCompletableFuture().get());
+            assertEquals(
+                    List.of("order-3", "order-1"),
+                    secondPage.toCompletableFuture().get().rows().stream()
+                            .map(ViewRow::entityId)
+                            .toList());
+            assertEquals(4, total.toCompletableFuture().get());
+            assertEquals(
+                    List.of("anna", "bert"), customers.toCompletableFuture().get());
+            assertEquals(3, tolerant.count(timeout).toCompletableFuture().get());
             assertTrue(
                     Files.readString(Path.of("../docs/guide/views.md")).contains("```\n" + printed + "```"),
                     printed::toString);

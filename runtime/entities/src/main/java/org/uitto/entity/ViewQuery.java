@@ -1,14 +1,14 @@
 package org.uitto.entity;
 
-import java.util.TreeSet;
-import java.util.List;
-import java.util.Collection;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -45,21 +45,21 @@ public final class ViewQuery<Value> {
     /** The maximum number of entities that {@link #skipFailed} omits in one group. */
     public static final int MAX_SKIPPED_ENTITIES = 1_000;
 
-/** The maximum number of {@link #prefixes}. */
-public static final int MAX_PREFIXES = 5_000;
+    /** The maximum number of {@link #prefixes}. */
+    public static final int MAX_PREFIXES = 5_000;
 
-/** The maximum size of all {@link #prefixes} together; see {@link Key#MAX_BYTES}. */
-public static final int MAX_PREFIXES_BYTES = 100_000;
+    /** The maximum size of all {@link #prefixes} together; see {@link Key#MAX_BYTES}. */
+    public static final int MAX_PREFIXES_BYTES = 100_000;
 
-/** The maximum argument of {@link #skip}. */
-public static final int MAX_SKIPPED_ROWS = 1_000_000;
+    /** The maximum argument of {@link #skip}. */
+    public static final int MAX_SKIPPED_ROWS = 1_000_000;
 
-/** The maximum number of values that one call of {@link #distinct} returns. */
-public static final int MAX_DISTINCT_VALUES = 10_000;
+    /** The maximum number of values that one call of {@link #distinct} returns. */
+    public static final int MAX_DISTINCT_VALUES = 10_000;
 
     private final ViewReader<Value> reader;
     private final ViewRange range;
-private final int skipCount;
+    private final int skipCount;
     private final ViewReader.Options options;
 
     ViewQuery(ViewReader<Value> reader) {
@@ -68,13 +68,15 @@ private final int skipCount;
 
     private ViewQuery(ViewReader<Value> reader, ViewRange range, int skipCount, ViewReader.Options options) {
         this.reader = reader;
-        this.range = range;this.skipCount = skipCount;
+        this.range = range;
+        this.skipCount = skipCount;
         this.options = options;
     }
 
     /** Returns a copy that selects the keys whose first parts are equal to these. */
     public ViewQuery<Value> prefix(@Nullable Object @Nullable ... parts) {
-        return with(new ViewRange(Key.of(parts).toBytes(), range.from(), range.until(), range.isDescending())); }
+        return with(new ViewRange(Key.of(parts).toBytes(), range.from(), range.until(), range.isDescending()));
+    }
 
     /**
      * Returns a copy that selects the keys that start with any of these, and orders them by the rest of the key and the entity id. It replaces
@@ -83,16 +85,20 @@ private final int skipCount;
      * @param prefixes up to {@value #MAX_PREFIXES} within {@link #MAX_PREFIXES_BYTES}, with the same number of parts. An empty collection selects no row
      * @throws IllegalArgumentException otherwise
      */
-public ViewQuery<Value> prefixes(Collection<Key> prefixes) {
-Set<Key> different = new TreeSet<>(prefixes);
-requireInRange("The number of prefixes", different.size(), 0, MAX_PREFIXES);
-if (different.stream().map(key -> key.parts().size()).distinct().count() > 1) {
-throw new InvalidArgumentException("The prefixes of a query must all have the same number of parts");
-}
-List<byte[]> encoded = different.stream().map(Key::toBytes).toList();
-requireInRange("The size of all prefixes in bytes", encoded.stream().mapToInt(bytes -> bytes.length).sum(), 0, MAX_PREFIXES_BYTES);
-return with(range.merging(encoded));
-}
+    public ViewQuery<Value> prefixes(Collection<Key> prefixes) {
+        Set<Key> different = new TreeSet<>(prefixes);
+        requireInRange("The number of prefixes", different.size(), 0, MAX_PREFIXES);
+        if (different.stream().map(key -> key.parts().size()).distinct().count() > 1) {
+            throw new InvalidArgumentException("The prefixes of a query must all have the same number of parts");
+        }
+        List<byte[]> encoded = different.stream().map(Key::toBytes).toList();
+        requireInRange(
+                "The size of all prefixes in bytes",
+                encoded.stream().mapToInt(bytes -> bytes.length).sum(),
+                0,
+                MAX_PREFIXES_BYTES);
+        return with(range.merging(encoded));
+    }
 
     /**
      * Returns a copy whose first page and stream start after this many rows. A page with a cursor and {@link #count} ignore it. Needs protocol
@@ -100,14 +106,16 @@ return with(range.merging(encoded));
      *
      * @throws IllegalArgumentException unless the number is from 0 to {@value #MAX_SKIPPED_ROWS}
      */
-public ViewQuery<Value> skip(int rowCount) {
-requireInRange("The number of rows to skip", rowCount, 0, MAX_SKIPPED_ROWS);
-return new ViewQuery<>(reader, range, rowCount, options);
-}
+    public ViewQuery<Value> skip(int rowCount) {
+        requireInRange("The number of rows to skip", rowCount, 0, MAX_SKIPPED_ROWS);
+        return new ViewQuery<>(reader, range, rowCount, options);
+    }
 
-private static void requireInRange(String subject, int value, int min, int max) {
-if (value < min || value > max) { throw new InvalidArgumentException(subject + " must be from " + min + " to " + max + ", but is " + value); }
-}
+    private static void requireInRange(String subject, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw new InvalidArgumentException(subject + " must be from " + min + " to " + max + ", but is " + value);
+        }
+    }
 
     /** Returns a copy with an inclusive lower bound. */
     public ViewQuery<Value> from(@Nullable Object @Nullable ... parts) {
@@ -133,12 +141,16 @@ if (value < min || value > max) { throw new InvalidArgumentException(subject + "
         return ViewKeys.concat(key.toBytes(), ViewRange.AFTER_ALL);
     }
 
-    private ViewQuery<Value> with(ViewRange other) { return new ViewQuery<>(reader, other, skipCount, options); }
+    private ViewQuery<Value> with(ViewRange other) {
+        return new ViewQuery<>(reader, other, skipCount, options);
+    }
 
-/** Returns a copy that starts with the highest key. The bounds keep their meaning. */
-    public ViewQuery<Value> descending() { return with(range.withDirection(true)); }
+    /** Returns a copy that starts with the highest key. The bounds keep their meaning. */
+    public ViewQuery<Value> descending() {
+        return with(range.withDirection(true));
+    }
 
-/** Returns a copy that reads each group at this level. A token comes from {@link ClusterSharding#token}. */
+    /** Returns a copy that reads each group at this level. A token comes from {@link ClusterSharding#token}. */
     public ViewQuery<Value> withConsistency(Consistency level) {
         return new ViewQuery<>(
                 reader, range, skipCount, new ViewReader.Options(Objects.requireNonNull(level), options.onSkipped()));
@@ -171,7 +183,7 @@ if (value < min || value > max) { throw new InvalidArgumentException(subject + "
      */
     public CompletionStage<ViewPage<Value>> page(int limit, Optional<String> cursor, Duration timeout) {
         requireInRange("The page size", limit, 1, MAX_PAGE_ROWS);
-ViewRange rest =
+        ViewRange rest =
                 cursor.map(text -> range.following(reader.keys(), text)).orElse(range);
         return reader.page(rest, cursor.isPresent() ? 0 : skipCount, limit, options, timeout);
     }
@@ -183,13 +195,16 @@ ViewRange rest =
      * @param limit the maximum number of values, from 1 to {@value #MAX_DISTINCT_VALUES}
      * @throws IllegalArgumentException if the limit is invalid, or the query has {@link #prefixes} or {@link #skip}
      */
-public CompletionStage<List<@Nullable Object>> distinct(int limit, Duration timeout) {
-requireInRange("The number of distinct values", limit, 1, MAX_DISTINCT_VALUES);
-if (range.isMerged() || skipCount > 0) { throw new InvalidArgumentException("distinct cannot be combined with prefixes or skip. Use one prefix, and a bound such as after"); }
-return reader.distinct(range, limit, options, timeout);
-}
+    public CompletionStage<List<@Nullable Object>> distinct(int limit, Duration timeout) {
+        requireInRange("The number of distinct values", limit, 1, MAX_DISTINCT_VALUES);
+        if (range.isMerged() || skipCount > 0) {
+            throw new InvalidArgumentException(
+                    "distinct cannot be combined with prefixes or skip. Use one prefix, and a bound such as after");
+        }
+        return reader.distinct(range, limit, options, timeout);
+    }
 
-/** Counts the rows without reading their values. With the disk store or {@link #prefixes}, the time grows with their number. */
+    /** Counts the rows without reading their values. With the disk store or {@link #prefixes}, the time grows with their number. */
     public CompletionStage<Long> count(Duration timeout) {
         return reader.count(range, options, timeout);
     }

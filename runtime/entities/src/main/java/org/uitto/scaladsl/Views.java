@@ -1,6 +1,5 @@
 package org.uitto.scaladsl;
 
-import org.uitto.entity.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import org.apache.pekko.stream.scaladsl.Source;
 import org.apache.pekko.util.Timeout;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
@@ -66,12 +66,16 @@ public final class Views {
         }
 
         /** Selects the keys that start with any of these, ordered by the rest of the key. */
-public Query<Value> prefixes(scala.collection.Iterable<Key> prefixes) { return new Query<>(delegate.prefixes(CollectionConverters.asJavaCollection(prefixes))); }
+        public Query<Value> prefixes(scala.collection.Iterable<Key> prefixes) {
+            return new Query<>(delegate.prefixes(CollectionConverters.asJavaCollection(prefixes)));
+        }
 
-/** Starts the first page after this many rows. */
-public Query<Value> skip(int rowCount) { return new Query<>(delegate.skip(rowCount)); }
+        /** Starts the first page after this many rows. */
+        public Query<Value> skip(int rowCount) {
+            return new Query<>(delegate.skip(rowCount));
+        }
 
-/** Sets an inclusive lower bound. */
+        /** Sets an inclusive lower bound. */
         public Query<Value> from(@Nullable Object... parts) {
             return new Query<>(delegate.from(parts));
         }
@@ -118,11 +122,12 @@ public Query<Value> skip(int rowCount) { return new Query<>(delegate.skip(rowCou
         }
 
         /** Reads the different values of the key part that follows the prefix. */
-public Future<Seq<Object>> distinct(int limit, Timeout timeout) {
-return FutureConverters.asScala(delegate.distinct(limit, durationOf(timeout))).map(parts -> CollectionConverters.asScala(parts).toSeq(), ExecutionContext.parasitic$.MODULE$);
-}
+        public Future<Seq<Object>> distinct(int limit, Timeout timeout) {
+            return FutureConverters.asScala(delegate.distinct(limit, durationOf(timeout)))
+                    .map(parts -> CollectionConverters.asScala(parts).toSeq(), ExecutionContext.parasitic$.MODULE$);
+        }
 
-/** Counts the rows. */
+        /** Counts the rows. */
         public Future<Long> count(Timeout timeout) {
             return FutureConverters.asScala(delegate.count(durationOf(timeout)));
         }

@@ -1,8 +1,8 @@
 package org.uitto.store.internal;
 
-import java.util.function.Predicate;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +23,15 @@ public interface StoreView extends AutoCloseable {
     void scanDescending(byte[] from, byte[] until, BiPredicate<byte[], byte[]> visitor);
 
     /** Scans in either direction, and need not read the values. */
-default void scanKeys(byte[] from, byte[] until, boolean isDescending, Predicate<byte[]> visitor) {
-if (isDescending) { scanDescending(from, until, (key, value) -> visitor.test(key)); } else { scan(from, until, (key, value) -> visitor.test(key)); }
-}
+    default void scanKeys(byte[] from, byte[] until, boolean isDescending, Predicate<byte[]> visitor) {
+        if (isDescending) {
+            scanDescending(from, until, (key, value) -> visitor.test(key));
+        } else {
+            scan(from, until, (key, value) -> visitor.test(key));
+        }
+    }
 
-/** Releases the data that only this view retains. Idempotent, and does not wait for reads in progress. */
+    /** Releases the data that only this view retains. Idempotent, and does not wait for reads in progress. */
     @Override
     void close();
 }

@@ -1,7 +1,5 @@
 package org.uitto.rocksdb.internal;
 
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.util.ArrayList;
@@ -11,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -111,9 +111,11 @@ final class RocksView implements StoreView {
     }
 
     @Override
-public void scanKeys(byte[] from, byte[] until, boolean isDescending, Predicate<byte[]> visitor) { scan(from, until, isDescending, (key, value) -> visitor.test(key)); }
+    public void scanKeys(byte[] from, byte[] until, boolean isDescending, Predicate<byte[]> visitor) {
+        scan(from, until, isDescending, (key, value) -> visitor.test(key));
+    }
 
-private <T> T read(RocksStore.Operation<T> operation) {
+    private <T> T read(RocksStore.Operation<T> operation) {
         handle.references.retain();
         try {
             return store.run("read", operation);

@@ -1,6 +1,5 @@
 package org.uitto.rocksdb.internal;
 
-import java.util.function.Predicate;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -223,21 +223,34 @@ class RocksViewsTest {
     }
 
     @Tag("thorough")
-@Test
-void onlyTheRowsThatHaveChangedAreWritten() throws IOException {
-View<String, String> fans = View.of(KEY, "fans", 1, (id, name) -> IntStream.range(0, Integer.parseInt(name)).mapToObj(i -> View.row(Key.of(i), "fan " + i + ";;")).toList());
-ViewQuery<String> query = start(fans).query(fans);
-assertEquals(0, join(query.count(TIMEOUT)));
-for (String count : List.of("500", "501")) { rename("article", count); snapshot(); }
+    @Test
+    void onlyTheRowsThatHaveChangedAreWritten() throws IOException {
+        View<String, String> fans = View.of(
+                KEY,
+                "fans",
+                1,
+                (id, name) -> IntStream.range(0, Integer.parseInt(name))
+                        .mapToObj(i -> View.row(Key.of(i), "fan " + i + ";;"))
+                        .toList());
+        ViewQuery<String> query = start(fans).query(fans);
+        assertEquals(0, join(query.count(TIMEOUT)));
+        for (String count : List.of("500", "501")) {
+            rename("article", count);
+            snapshot();
+        }
 
-assertEquals(501, join(query.count(TIMEOUT)));
-assertEquals(List.of(500L, 499L), join(query.descending().distinct(2, TIMEOUT)));
-waitAtMost(TIMEOUT).ignoreExceptions().until(() -> isStored(file -> file.contains("fan 500;") && !file.contains("fan 7;")));
-}
+        assertEquals(501, join(query.count(TIMEOUT)));
+        assertEquals(List.of(500L, 499L), join(query.descending().distinct(2, TIMEOUT)));
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> isStored(file -> file.contains("fan 500;") && !file.contains("fan 7;")));
+    }
 
-private boolean isStored(String text) throws IOException { return isStored(file -> file.contains(text)); }
+    private boolean isStored(String text) throws IOException {
+        return isStored(file -> file.contains(text));
+    }
 
-private boolean isStored(Predicate<String> contents) throws IOException {
+    private boolean isStored(Predicate<String> contents) throws IOException {
         try (Stream<Path> paths = Files.walk(folder)) {
             for (Path path : paths.filter(Files::isRegularFile).toList()) {
                 if (contents.test(Files.readString(path, ISO_8859_1))) {

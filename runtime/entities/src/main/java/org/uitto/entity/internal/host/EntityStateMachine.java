@@ -1,6 +1,5 @@
 package org.uitto.entity.internal.host;
 
-import org.uitto.entity.internal.storage.ViewRowCheck;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +25,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.entity.internal.storage.ViewIndex;
+import org.uitto.entity.internal.storage.ViewRowCheck;
 import org.uitto.entity.internal.timers.EntityTimers;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewFunctions;

@@ -2,6 +2,7 @@ package org.uitto.entity.internal.routing;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.uitto.entity.internal.view.ExtendedViewRequest.NOT_DISTINCT;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -9,161 +10,243 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.uitto.entity.internal.view.ExtendedViewRequest;
-import org.uitto.entity.internal.view.ViewRange;
-import org.uitto.entity.internal.view.ViewReply;
-import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.view.ExtendedViewRequest;
+import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.entity.internal.view.ViewReply;
+import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.replicated.ReplicationException.ViewUnavailable;
 
 /** The requests of one query to the groups of one layout. A split makes the query start again. Thread-safe. */
 final class ViewAttempt {
-/** A group is asked for its expected share of a page and this many standard deviations, so that a second round is rare. */
-private static final int SPARE_DEVIATIONS = 3;
+    /** A group is asked for its expected share of a page and this many standard deviations, so that a second round is rare. */
+    private static final int SPARE_DEVIATIONS = 3;
 
-/** Reading this many rows to skip them costs less than further rounds of counting. */
-private static final int MAX_DISCARDED_ROWS = 40;
+    /** Reading this many rows to skip them costs less than further rounds of counting. */
+    private static final int MAX_DISCARDED_ROWS = 40;
 
-private static final byte[] NO_POSITION = {};
+    private static final byte[] NO_POSITION = {};
 
-/** The merged rows of all groups. */
-record Found(List<ViewReply.Row> rows, boolean hasMore) {}
+    /** The merged rows of all groups. */
+    record Found(List<ViewReply.Row> rows, boolean hasMore) {}
 
-/** The result that a request asks for; see {@link ExtendedViewRequest}. */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
-private record Wanted(int limit, byte[] through, int maxCount, int distinctOffset) {
-static Wanted rows(int limit, int distinctOffset) { return new Wanted(limit, NO_POSITION, 0, distinctOffset); }
+    /** The result that a request asks for; see {@link ExtendedViewRequest}. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Wanted(int limit, byte[] through, int maxCount, int distinctOffset) {
+        static Wanted rows(int limit, int distinctOffset) {
+            return new Wanted(limit, NO_POSITION, 0, distinctOffset);
+        }
 
-static Wanted count(byte[] through, int maxCount) { return new Wanted(ViewRequest.COUNT, through, maxCount, NOT_DISTINCT); }
-}
+        static Wanted count(byte[] through, int maxCount) {
+            return new Wanted(ViewRequest.COUNT, through, maxCount, NOT_DISTINCT);
+        }
+    }
 
-private final EntityNode node;
-private final EntityTypeKey<?> key;
-private final String name;
-private final int version;
-private final GroupLayout layout;
-private final List<SliceRange> groups;
-private final ViewReader.Options options;
-private final Deadline deadline;
-private final Set<String> skipped = new ConcurrentSkipListSet<>();
-private final Set<SliceRange> groupsWithFailures = ConcurrentHashMap.newKeySet();
+    private final EntityNode node;
+    private final EntityTypeKey<?> key;
+    private final String name;
+    private final int version;
+    private final GroupLayout layout;
+    private final List<SliceRange> groups;
+    private final ViewReader.Options options;
+    private final Deadline deadline;
+    private final Set<String> skipped = new ConcurrentSkipListSet<>();
+    private final Set<SliceRange> groupsWithFailures = ConcurrentHashMap.newKeySet();
 
-ViewAttempt(EntityNode node, EntityTypeKey<?> key, String name, int version, GroupLayout layout, ViewReader.Options options, Deadline deadline) {
-this.node = node; this.key = key; this.name = name; this.version = version; this.layout = layout; this.groups = layout.ranges(); this.options = options; this.deadline = deadline;
-}
+    ViewAttempt(
+            EntityNode node,
+            EntityTypeKey<?> key,
+            String name,
+            int version,
+            GroupLayout layout,
+            ViewReader.Options options,
+            Deadline deadline) {
+        this.node = node;
+        this.key = key;
+        this.name = name;
+        this.version = version;
+        this.layout = layout;
+        this.groups = layout.ranges();
+        this.options = options;
+        this.deadline = deadline;
+    }
 
-/** Runs a query, and reports the failed entities that it has skipped. */
-<T> CompletionStage<T> run(Function<ViewAttempt, CompletionStage<T>> query) {
-Consumer<Set<String>> onSkipped = options.onSkipped();
-return onSkipped == null ? query.apply(this) : query.apply(this).thenApply(result -> {
-if (!skipped.isEmpty()) { onSkipped.accept(Collections.unmodifiableSet(skipped)); }
-return result;
-});
-}
+    /** Runs a query, and reports the failed entities that it has skipped. */
+    <T> CompletionStage<T> run(Function<ViewAttempt, CompletionStage<T>> query) {
+        Consumer<Set<String>> onSkipped = options.onSkipped();
+        return onSkipped == null
+                ? query.apply(this)
+                : query.apply(this).thenApply(result -> {
+                    if (!skipped.isEmpty()) {
+                        onSkipped.accept(Collections.unmodifiableSet(skipped));
+                    }
+                    return result;
+                });
+    }
 
-CompletionStage<ViewReply> firstRow() { return ask(groups.get(0), ViewRange.ALL, Wanted.rows(1, NOT_DISTINCT)); }
+    CompletionStage<ViewReply> firstRow() {
+        return ask(groups.get(0), ViewRange.ALL, Wanted.rows(1, NOT_DISTINCT));
+    }
 
-CompletionStage<Long> count(ViewRange range) { return sumOf(group -> countIn(group, range, NO_POSITION, 0)); }
+    CompletionStage<Long> count(ViewRange range) {
+        return sumOf(group -> countIn(group, range, NO_POSITION, 0));
+    }
 
-private CompletionStage<Long> countIn(SliceRange group, ViewRange range, byte[] through, long before) {
-return ask(group, range, Wanted.count(through, 0)).thenCompose(reply -> reply.stoppedAt().length == 0 ? completedFuture(before + reply.count()) : countIn(group, range.following(reply.stoppedAt()), through, before + reply.count()));
-}
+    private CompletionStage<Long> countIn(SliceRange group, ViewRange range, byte[] through, long before) {
+        return ask(group, range, Wanted.count(through, 0))
+                .thenCompose(reply -> reply.stoppedAt().length == 0
+                        ? completedFuture(before + reply.count())
+                        : countIn(group, range.following(reply.stoppedAt()), through, before + reply.count()));
+    }
 
-/**
- * Skips rows without transferring them. Each group counts up to its share of them, so the first position at which one stops is not too
- * far. The others then count up to that position, and the next round starts there.
- */
-CompletionStage<Found> page(ViewRange range, int skipCount, int limit) {
-if (skipCount <= Math.max(MAX_DISCARDED_ROWS, groups.size())) {
-return collect(range, Wanted.rows(skipCount + limit, NOT_DISTINCT), new ArrayList<>(), 1).thenApply(found -> new Found(found.rows.stream().skip(skipCount).toList(), found.hasMore));
-}
-int shared = skipCount - groups.size();
-return inAllGroups(group -> ask(group, range, Wanted.count(NO_POSITION, 1 + (int) (shared * partOf(group))))).thenCompose(replies -> firstStop(range, replies)
-.map(stop -> countThrough(stop, range, replies).thenCompose(count -> page(range.following(stop), (int) Math.max(0, skipCount - count), limit)))
-.orElseGet(() -> completedFuture(new Found(List.of(), false))));
-}
+    /**
+     * Skips rows without transferring them. Each group counts up to its share of them, so the first position at which one stops is not too
+     * far. The others then count up to that position, and the next round starts there.
+     */
+    CompletionStage<Found> page(ViewRange range, int skipCount, int limit) {
+        if (skipCount <= Math.max(MAX_DISCARDED_ROWS, groups.size())) {
+            return collect(range, Wanted.rows(skipCount + limit, NOT_DISTINCT), new ArrayList<>(), 1)
+                    .thenApply(found ->
+                            new Found(found.rows.stream().skip(skipCount).toList(), found.hasMore));
+        }
+        int shared = skipCount - groups.size();
+        return inAllGroups(group -> ask(group, range, Wanted.count(NO_POSITION, 1 + (int) (shared * partOf(group)))))
+                .thenCompose(replies -> firstStop(range, replies)
+                        .map(stop -> countThrough(stop, range, replies)
+                                .thenCompose(count ->
+                                        page(range.following(stop), (int) Math.max(0, skipCount - count), limit)))
+                        .orElseGet(() -> completedFuture(new Found(List.of(), false))));
+    }
 
-private CompletionStage<Long> countThrough(byte[] stop, ViewRange range, List<ViewReply> counts) {
-return sumOf(group -> {
-ViewReply known = counts.get(groups.indexOf(group));
-return known.count() == 0 || Arrays.equals(known.stoppedAt(), stop) ? completedFuture((long) known.count()) : countIn(group, range, stop, 0);
-});
-}
+    private CompletionStage<Long> countThrough(byte[] stop, ViewRange range, List<ViewReply> counts) {
+        return sumOf(group -> {
+            ViewReply known = counts.get(groups.indexOf(group));
+            return known.count() == 0 || Arrays.equals(known.stoppedAt(), stop)
+                    ? completedFuture((long) known.count())
+                    : countIn(group, range, stop, 0);
+        });
+    }
 
-/** Any group may have all values, so each is asked for all. */
-CompletionStage<Found> distinct(ViewRange range, int limit) { return collect(range, Wanted.rows(limit, range.prefix().length), new ArrayList<>(), limit); }
+    /** Any group may have all values, so each is asked for all. */
+    CompletionStage<Found> distinct(ViewRange range, int limit) {
+        return collect(range, Wanted.rows(limit, range.prefix().length), new ArrayList<>(), limit);
+    }
 
-/**
- * Adds the rows up to the first position at which a group has stopped, and continues there until there are enough.
- *
- * @param factor multiplies the groups' shares. It doubles with each round, because one group may have all rows
- */
-private CompletionStage<Found> collect(ViewRange range, Wanted all, List<ViewReply.Row> rows, int factor) {
-int missing = all.limit - rows.size();
-Comparator<byte[]> order = range.order();
-return inAllGroups(group -> ask(group, range, Wanted.rows(Math.min(missing, factor * shareOf(group, missing)), all.distinctOffset))).thenCompose(replies -> {
-Optional<byte[]> stop = firstStop(range, replies);
-replies.stream().flatMap(reply -> reply.rows().stream())
-.filter(row -> stop.isEmpty() || order.compare(row.position(), stop.get()) <= 0)
-.sorted(Comparator.comparing(ViewReply.Row::position, order))
-.forEachOrdered(row -> addIfNew(row, rows));
-if (rows.size() < all.limit && stop.isPresent()) { return collect(range.following(stop.get()), all, rows, Math.min(all.limit, 2 * factor)); }
-return completedFuture(new Found(rows.subList(0, Math.min(rows.size(), all.limit)), rows.size() > all.limit || stop.isPresent()));
-});
-}
+    /**
+     * Adds the rows up to the first position at which a group has stopped, and continues there until there are enough.
+     *
+     * @param factor multiplies the groups' shares. It doubles with each round, because one group may have all rows
+     */
+    private CompletionStage<Found> collect(ViewRange range, Wanted all, List<ViewReply.Row> rows, int factor) {
+        int missing = all.limit - rows.size();
+        Comparator<byte[]> order = range.order();
+        return inAllGroups(group -> ask(
+                        group,
+                        range,
+                        Wanted.rows(Math.min(missing, factor * shareOf(group, missing)), all.distinctOffset)))
+                .thenCompose(replies -> {
+                    Optional<byte[]> stop = firstStop(range, replies);
+                    replies.stream()
+                            .flatMap(reply -> reply.rows().stream())
+                            .filter(row -> stop.isEmpty() || order.compare(row.position(), stop.get()) <= 0)
+                            .sorted(Comparator.comparing(ViewReply.Row::position, order))
+                            .forEachOrdered(row -> addIfNew(row, rows));
+                    if (rows.size() < all.limit && stop.isPresent()) {
+                        return collect(range.following(stop.get()), all, rows, Math.min(all.limit, 2 * factor));
+                    }
+                    return completedFuture(new Found(
+                            rows.subList(0, Math.min(rows.size(), all.limit)),
+                            rows.size() > all.limit || stop.isPresent()));
+                });
+    }
 
-/** Several groups may return the same distinct value. */
-private static void addIfNew(ViewReply.Row row, List<ViewReply.Row> rows) {
-if (rows.isEmpty() || !Arrays.equals(row.position(), rows.get(rows.size() - 1).position())) { rows.add(row); }
-}
+    /** Several groups may return the same distinct value. */
+    private static void addIfNew(ViewReply.Row row, List<ViewReply.Row> rows) {
+        if (rows.isEmpty()
+                || !Arrays.equals(row.position(), rows.get(rows.size() - 1).position())) {
+            rows.add(row);
+        }
+    }
 
-private static Optional<byte[]> firstStop(ViewRange range, List<ViewReply> replies) {
-return replies.stream().map(ViewReply::stoppedAt).filter(position -> position.length > 0).min(range.order());
-}
+    private static Optional<byte[]> firstStop(ViewRange range, List<ViewReply> replies) {
+        return replies.stream()
+                .map(ViewReply::stoppedAt)
+                .filter(position -> position.length > 0)
+                .min(range.order());
+    }
 
-private static double partOf(SliceRange group) { return (double) (group.endSlice() - group.firstSlice()) / EntityTypeKey.SLICES; }
+    private static double partOf(SliceRange group) {
+        return (double) (group.endSlice() - group.firstSlice()) / EntityTypeKey.SLICES;
+    }
 
-private static int shareOf(SliceRange group, int rowCount) {
-double part = partOf(group);
-return (int) (rowCount * part + SPARE_DEVIATIONS * Math.sqrt(rowCount * part * (1 - part))) + 3;
-}
+    private static int shareOf(SliceRange group, int rowCount) {
+        double part = partOf(group);
+        return (int) (rowCount * part + SPARE_DEVIATIONS * Math.sqrt(rowCount * part * (1 - part))) + 3;
+    }
 
-private <T> CompletionStage<List<T>> inAllGroups(Function<SliceRange, CompletionStage<T>> request) { return StageResults.all(groups.stream().map(request).toList()); }
+    private <T> CompletionStage<List<T>> inAllGroups(Function<SliceRange, CompletionStage<T>> request) {
+        return StageResults.all(groups.stream().map(request).toList());
+    }
 
-private CompletionStage<Long> sumOf(Function<SliceRange, CompletionStage<Long>> count) {
-return inAllGroups(count).thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
-}
+    private CompletionStage<Long> sumOf(Function<SliceRange, CompletionStage<Long>> count) {
+        return inAllGroups(count)
+                .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
+    }
 
-/** Skips failed entities only after no replica has been able to serve all. */
-private CompletionStage<ViewReply> ask(SliceRange group, ViewRange range, Wanted wanted) {
-if (options.onSkipped() == null) { return send(group, range, wanted, false); }
-else if (groupsWithFailures.contains(group)) {
-return send(group, range, wanted, true).thenApply(reply -> { skipped.addAll(reply.skipped()); return reply; });
-}
-return send(group, range, wanted, false).exceptionallyCompose(failure -> {
-if (!(StageFailures.causeOf(failure) instanceof ViewUnavailable view) || view.isBuilding()) { return CompletableFuture.failedFuture(failure); }
-groupsWithFailures.add(group);
-return ask(group, range, wanted);
-});
-}
+    /** Skips failed entities only after no replica has been able to serve all. */
+    private CompletionStage<ViewReply> ask(SliceRange group, ViewRange range, Wanted wanted) {
+        if (options.onSkipped() == null) {
+            return send(group, range, wanted, false);
+        } else if (groupsWithFailures.contains(group)) {
+            return send(group, range, wanted, true).thenApply(reply -> {
+                skipped.addAll(reply.skipped());
+                return reply;
+            });
+        }
+        return send(group, range, wanted, false).exceptionallyCompose(failure -> {
+            if (!(StageFailures.causeOf(failure) instanceof ViewUnavailable view) || view.isBuilding()) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            groupsWithFailures.add(group);
+            return ask(group, range, wanted);
+        });
+    }
 
-private CompletionStage<ViewReply> send(SliceRange group, ViewRange range, Wanted wanted, boolean skipsFailed) {
-return node.query(group.groupOf(key), EntityTypeRouter.consistencyIn(layout, group.number(), options.level()), replyTo -> {
-var basic = new ViewRequest<>(name, version, group.endSlice(), range.lowest(), range.end(), range.isDescending(), wanted.limit, replyTo);
-var extended = new ExtendedViewRequest<>(basic, skipsFailed, range.merged(), range.after(), wanted.through, wanted.maxCount, wanted.distinctOffset);
-return extended.hasOptions() ? extended : basic;
-}, deadline.remaining());
-}
+    private CompletionStage<ViewReply> send(SliceRange group, ViewRange range, Wanted wanted, boolean skipsFailed) {
+        return node.query(
+                group.groupOf(key),
+                EntityTypeRouter.consistencyIn(layout, group.number(), options.level()),
+                replyTo -> {
+                    var basic = new ViewRequest<>(
+                            name,
+                            version,
+                            group.endSlice(),
+                            range.lowest(),
+                            range.end(),
+                            range.isDescending(),
+                            wanted.limit,
+                            replyTo);
+                    var extended = new ExtendedViewRequest<>(
+                            basic,
+                            skipsFailed,
+                            range.merged(),
+                            range.after(),
+                            wanted.through,
+                            wanted.maxCount,
+                            wanted.distinctOffset);
+                    return extended.hasOptions() ? extended : basic;
+                },
+                deadline.remaining());
+    }
 }

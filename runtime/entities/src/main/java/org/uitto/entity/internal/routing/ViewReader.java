@@ -1,34 +1,24 @@
 package org.uitto.entity.internal.routing;
 
-import java.util.Arrays;
-import org.uitto.entity.internal.view.MergedPositions;
-import org.uitto.entity.internal.view.KeyCodec;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
-import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewRow;
-import org.uitto.entity.internal.storage.SliceRange;
-import org.uitto.entity.internal.view.ExtendedViewRequest;
+import org.uitto.entity.internal.view.KeyCodec;
+import org.uitto.entity.internal.view.MergedPositions;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
@@ -92,10 +82,7 @@ public final class ViewReader<Value> {
     public static CompletionStage<ViewReader<StoredValue>> named(
             EntityTypeRouter router, EntityTypeKey<?> key, String name, Duration timeout) {
         return new ViewReader<>(router, key, name, ViewRequest.LATEST, Function.identity())
-                .run(
-                        new Options(Consistency.local(), null),
-                        timeout,
-                        ViewAttempt::firstRow)
+                .run(new Options(Consistency.local(), null), timeout, ViewAttempt::firstRow)
                 .thenApply(reply -> new ViewReader<>(router, key, name, reply.version(), Function.identity()));
     }
 
@@ -103,28 +90,45 @@ public final class ViewReader<Value> {
         return keys;
     }
 
-    public CompletionStage<ViewPage<Value>> page(ViewRange range, int skipCount, int limit, Options options, Duration timeout) {
-return run(options, timeout, attempt -> attempt.page(range, skipCount, limit).thenApply(found -> new ViewPage<>(
-found.rows().stream().map(row -> decode(range, row)).toList(),
-found.hasMore() ? Optional.of(range.cursorOf(keys, found.rows().get(limit - 1).position())) : Optional.empty())));
-}
+    public CompletionStage<ViewPage<Value>> page(
+            ViewRange range, int skipCount, int limit, Options options, Duration timeout) {
+        return run(
+                options,
+                timeout,
+                attempt -> attempt.page(range, skipCount, limit)
+                        .thenApply(found -> new ViewPage<>(
+                                found.rows().stream()
+                                        .map(row -> decode(range, row))
+                                        .toList(),
+                                found.hasMore()
+                                        ? Optional.of(range.cursorOf(
+                                                keys,
+                                                found.rows().get(limit - 1).position()))
+                                        : Optional.empty())));
+    }
 
-public CompletionStage<Long> count(ViewRange range, Options options, Duration timeout) {
-return run(options, timeout, attempt -> attempt.count(range.withDirection(false)));
-}
+    public CompletionStage<Long> count(ViewRange range, Options options, Duration timeout) {
+        return run(options, timeout, attempt -> attempt.count(range.withDirection(false)));
+    }
 
-public CompletionStage<List<@Nullable Object>> distinct(ViewRange range, int limit, Options options, Duration timeout) {
-return run(options, timeout, attempt -> attempt.distinct(range.withFurtherPart(), limit).thenApply(found -> {
-List<@Nullable Object> parts = new ArrayList<>();
-for (ViewReply.Row row : found.rows()) {
-int end = row.position().length - (range.isDescending() ? 0 : 1); // Without ViewRange.AFTER_ALL.
-parts.addAll(KeyCodec.decode(Arrays.copyOfRange(row.position(), range.prefix().length, end)));
-}
-return parts;
-}));
-}
+    public CompletionStage<List<@Nullable Object>> distinct(
+            ViewRange range, int limit, Options options, Duration timeout) {
+        return run(
+                options,
+                timeout,
+                attempt -> attempt.distinct(range.withFurtherPart(), limit).thenApply(found -> {
+                    List<@Nullable Object> parts = new ArrayList<>();
+                    for (ViewReply.Row row : found.rows()) {
+                        int end =
+                                row.position().length - (range.isDescending() ? 0 : 1); // Without ViewRange.AFTER_ALL.
+                        parts.addAll(KeyCodec.decode(Arrays.copyOfRange(row.position(), range.prefix().length, end)));
+                    }
+                    return parts;
+                }));
+    }
 
-private <T> CompletionStage<T> run(Options options, Duration timeout, Function<ViewAttempt, CompletionStage<T>> query) {
+    private <T> CompletionStage<T> run(
+            Options options, Duration timeout, Function<ViewAttempt, CompletionStage<T>> query) {
         Deadline deadline = Deadline.in(router.node().system(), timeout);
         CompletableFuture<T> result = new CompletableFuture<>();
         new Runnable() {
@@ -135,7 +139,9 @@ private <T> CompletionStage<T> run(Options options, Duration timeout, Function<V
             public void run() {
                 router.ask(
                                 deadline.remaining(),
-                                (layout, remaining) -> new ViewAttempt(router.node(), key, name, version, layout, options, deadline).run(query))
+                                (layout, remaining) -> new ViewAttempt(
+                                                router.node(), key, name, version, layout, options, deadline)
+                                        .run(query))
                         .whenComplete((value, failure) -> {
                             if (failure == null) {
                                 result.complete(value);
@@ -162,8 +168,8 @@ private <T> CompletionStage<T> run(Options options, Duration timeout, Function<V
         return result;
     }
 
-private ViewRow<Value> decode(ViewRange range, ViewReply.Row row) {
-byte[] position = range.isMerged() ? MergedPositions.unmerged(row.position()) : row.position();
-return new ViewRow<>(ViewKeys.entityIdOf(position, 0), ViewKeys.keyOf(position), values.apply(row.value()));
-}
+    private ViewRow<Value> decode(ViewRange range, ViewReply.Row row) {
+        byte[] position = range.isMerged() ? MergedPositions.unmerged(row.position()) : row.position();
+        return new ViewRow<>(ViewKeys.entityIdOf(position, 0), ViewKeys.keyOf(position), values.apply(row.value()));
+    }
 }

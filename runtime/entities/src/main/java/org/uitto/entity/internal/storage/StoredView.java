@@ -1,6 +1,5 @@
 package org.uitto.entity.internal.storage;
 
-import java.util.Collections;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.esotericsoftware.kryo.io.Input;
@@ -8,6 +7,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -36,10 +36,10 @@ import org.uitto.store.internal.rows.RowKey;
 final class StoredView {
     private static final int MAX_KEYS_PER_STEP = 1_000;
     private static final int MAX_SORTED_CHANGES = 100_000;
-private static final int MAX_ROW_BYTES_PER_STEP = 8 << 20;
+    private static final int MAX_ROW_BYTES_PER_STEP = 8 << 20;
 
-/** Writing this many rows again costs less than reading them. */
-private static final int MAX_UNCOMPARED_ROWS = 4;
+    /** Writing this many rows again costs less than reading them. */
+    private static final int MAX_UNCOMPARED_ROWS = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredView.class);
 
@@ -121,7 +121,7 @@ private static final int MAX_UNCOMPARED_ROWS = 4;
         int maxCount = Math.min(MAX_KEYS_PER_STEP, store.maxTimerCount());
         List<Row> page = store.copy.read(view -> RecordRewriter.page(view, next, endSlice, maxCount));
         List<Update> updates = new ArrayList<>();
-int doneCount = addUpdates(page, updates);
+        int doneCount = addUpdates(page, updates);
         store(isBuilding ? updates : outdated(updates));
         next = page.isEmpty()
                 ? EntityKeys.ENTITY.first(0)
@@ -137,19 +137,19 @@ int doneCount = addUpdates(page, updates);
     }
 
     /** Returns how much of the page it has handled, which is less than all if the entities have many rows. */
-private int addUpdates(List<Row> page, List<Update> updates) {
-int doneCount = 0;
-for (long rowBytes = 0; doneCount < page.size() && rowBytes < MAX_ROW_BYTES_PER_STEP; doneCount++) {
-Row row = page.get(doneCount);
-if (row.key().kind().equals(EntityKeys.ENTITY)) {
+    private int addUpdates(List<Row> page, List<Update> updates) {
+        int doneCount = 0;
+        for (long rowBytes = 0; doneCount < page.size() && rowBytes < MAX_ROW_BYTES_PER_STEP; doneCount++) {
+            Row row = page.get(doneCount);
+            if (row.key().kind().equals(EntityKeys.ENTITY)) {
                 String id = EntityKeys.idOf(row.key());
                 EntityRecord record = store.codec.decode(id, row.value(), false).record;
                 updates.add(new Update(
                         row.key().slice(), id, record == null ? EntityRows.NONE : record.viewRows(id, function)));
-rowBytes += updates.get(updates.size() - 1).rows.heapBytes();
-}
-}
-return doneCount;
+                rowBytes += updates.get(updates.size() - 1).rows.heapBytes();
+            }
+        }
+        return doneCount;
     }
 
     /** Stores the rows of those entities for which {@code rowsOf} no longer fails, and returns whether there were any. */
@@ -249,20 +249,28 @@ return doneCount;
     }
 
     /** Adds the changes that replace the rows of a list, and returns the new list. */
-private byte @Nullable [] replace(byte @Nullable [] oldList, EntityRows rows, List<RowChange> changes) {
-List<byte[]> kept = new ArrayList<>();
-for (byte[] oldKey : keysIn(oldList)) {
-if (rows.indexOf(oldKey) < 0) { changes.add(new RowChange(oldKey, null)); } else { kept.add(oldKey); }
-}
-if (kept.size() <= MAX_UNCOMPARED_ROWS) { return encode(rows, (key, value) -> changes.add(new RowChange(key, value))); }
-List<byte @Nullable []> oldValues = store.copy.read(view -> view.getAll(kept));
-return encode(rows, (key, value) -> {
-int same = Collections.binarySearch(kept, key, Arrays::compareUnsigned);
-if (same < 0 || !Arrays.equals(oldValues.get(same), value)) { changes.add(new RowChange(key, value)); }
-});
-}
+    private byte @Nullable [] replace(byte @Nullable [] oldList, EntityRows rows, List<RowChange> changes) {
+        List<byte[]> kept = new ArrayList<>();
+        for (byte[] oldKey : keysIn(oldList)) {
+            if (rows.indexOf(oldKey) < 0) {
+                changes.add(new RowChange(oldKey, null));
+            } else {
+                kept.add(oldKey);
+            }
+        }
+        if (kept.size() <= MAX_UNCOMPARED_ROWS) {
+            return encode(rows, (key, value) -> changes.add(new RowChange(key, value)));
+        }
+        List<byte @Nullable []> oldValues = store.copy.read(view -> view.getAll(kept));
+        return encode(rows, (key, value) -> {
+            int same = Collections.binarySearch(kept, key, Arrays::compareUnsigned);
+            if (same < 0 || !Arrays.equals(oldValues.get(same), value)) {
+                changes.add(new RowChange(key, value));
+            }
+        });
+    }
 
-private List<byte[]> entityKeysOf(List<Update> updates) {
+    private List<byte[]> entityKeysOf(List<Update> updates) {
         return updates.stream()
                 .map(update -> keys.entityKey(update.slice, update.entityId))
                 .toList();

@@ -15,8 +15,8 @@ import org.uitto.replicated.internal.memory.HeapMonitor;
 final class ViewBuilder {
     private static final int HEAP_ENTITIES_PER_STEP = 200;
 
-/** This many rows count as a further entity. */
-private static final int ROWS_PER_ENTITY = 20;
+    /** This many rows count as a further entity. */
+    private static final int ROWS_PER_ENTITY = 20;
 
     private static final Duration SHORTAGE_PAUSE = Duration.ofSeconds(5);
 

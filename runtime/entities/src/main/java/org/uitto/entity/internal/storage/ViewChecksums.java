@@ -65,7 +65,8 @@ final class ViewChecksums {
                 add(shared, STATES, state);
                 EntityRows rows = functions.rowsOfStored(entity.getKey(), () -> state);
                 for (int row = 0; row < rows.keys().length; row++) {
-                    byte[] key = rows.keys()[row];int view = 0;
+                    byte[] key = rows.keys()[row];
+                    int view = 0;
                     while (!views.get(view).contains(key)) {
                         view++;
                     }

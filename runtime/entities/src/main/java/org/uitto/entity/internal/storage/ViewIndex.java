@@ -21,7 +21,6 @@ import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
-import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ViewStatus;
@@ -49,7 +48,7 @@ public final class ViewIndex {
     private final StateStore.Setup setup;
     private final EntityStore.Host host;
     final List<ViewState> views;
-private final StoredValue noValue;
+    private final StoredValue noValue;
 
     /** Null until the group has protocol version 5, and after {@link #close}. */
     private @Nullable ViewBuilder builder;
@@ -76,7 +75,8 @@ private final StoredValue noValue;
         this.functions = functions;
         this.context = context;
         this.setup = Objects.requireNonNull(context.storage());
-        this.host = host;this.noValue = StoredValue.of(functions.valueOf(""));
+        this.host = host;
+        this.noValue = StoredValue.of(functions.valueOf(""));
         this.unwritten = new UnwrittenRows(key);
         this.store = initial.isOnDisk() ? initial.disk().store() : null;
         this.views =
@@ -169,7 +169,7 @@ private final StoredValue noValue;
     }
 
     /** Replaces the rows of an entity by those of its committed record, and returns their number. */
-int put(String entityId, @Nullable EntityRecord record) {
+    int put(String entityId, @Nullable EntityRecord record) {
         EntityRows own = record == null ? EntityRows.NONE : record.viewRows(entityId, functions);
         if (store == null) {
             rows = rows.with(key.sliceOf(entityId), entityId, own, false);
@@ -184,10 +184,10 @@ int put(String entityId, @Nullable EntityRecord record) {
             }
         }
         haveRowsChanged = true;
-return own.keys().length;
-}
+        return own.keys().length;
+    }
 
-/** Called after a step of the builder, which may have changed the stored rows. */
+    /** Called after a step of the builder, which may have changed the stored rows. */
     void onStep() {
         haveRowsChanged = true;
     }
@@ -211,7 +211,8 @@ return own.keys().length;
     private <T> CompletableFuture<T> read(SliceRange slices, Function<RowSource, T> query) {
         DiskStore disk = store;
         if (disk == null) {
-            return completedFuture(query.apply(new RowSource(key, slices, rows, slices.equals(committed.rangeOrAll()), null, null)));
+            return completedFuture(
+                    query.apply(new RowSource(key, slices, rows, slices.equals(committed.rangeOrAll()), null, null)));
         }
         Supplier<ViewRows> recent = unwritten.snapshot();
         return disk.query(stored -> query.apply(new RowSource(key, slices, recent.get(), false, stored, disk.codec)));
@@ -276,8 +277,7 @@ return own.keys().length;
         });
     }
 
-    private Object scan(
-            ViewState view, RowSource source, ExtendedViewRequest<?> request, boolean mayHaveFailures) {
+    private Object scan(ViewState view, RowSource source, ExtendedViewRequest<?> request, boolean mayHaveFailures) {
         int maxSkipped = request.skipsFailed() ? ViewQuery.MAX_SKIPPED_ENTITIES : 0;
         List<ViewReply.Row> failed =
                 mayHaveFailures ? view.failureRows(source, new byte[0], maxSkipped + 1) : List.of();
@@ -290,7 +290,9 @@ return own.keys().length;
                     view.view + " "
                             + view.findFailure(source, functions.codec()).orElseThrow() + excess);
         }
-        return new ViewScan(source, view, request).run(noValue).withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
+        return new ViewScan(source, view, request)
+                .run(noValue)
+                .withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
     }
 
     static String needsUpgrade(int version) {
@@ -307,7 +309,7 @@ return own.keys().length;
     }
 
     /** Returns whether a command must not disable the view. */
-boolean isWorking(ViewState view) {
+    boolean isWorking(ViewState view) {
         return (view.isReady || committed.count() == 0) && view.failure == null && !view.hasDifference();
     }
 

@@ -7,12 +7,12 @@ import org.uitto.log.ProtocolVersion;
 
 /** Checks the rows that a command leads to, on the leader. */
 public final class ViewRowCheck {
-/** More rows of one entity disable the view on a node of release 0.5. */
-private static final int MAX_ROWS_IN_FIFTH_VERSION = 100;
+    /** More rows of one entity disable the view on a node of release 0.5. */
+    private static final int MAX_ROWS_IN_FIFTH_VERSION = 100;
 
-private ViewRowCheck() {}
+    private ViewRowCheck() {}
 
-/** Throws an {@link IllegalArgumentException} if a command would disable a working view, or take its entity's rows beyond a limit. */
+    /** Throws an {@link IllegalArgumentException} if a command would disable a working view, or take its entity's rows beyond a limit. */
     public static void requireValidRows(EntityTable before, EntityTable after) {
         RecordChange change = after.lastChange();
         if (change != null
@@ -30,11 +30,17 @@ private ViewRowCheck() {}
             throw new IllegalArgumentException("Nothing was persisted, because " + own.exceededLimit() + ".");
         }
         for (ViewState view : index.views) {
-            if (index.context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH && own.countIn(view.keys) > MAX_ROWS_IN_FIFTH_VERSION && rowsIn(index, before, id).countIn(view.keys) <= MAX_ROWS_IN_FIFTH_VERSION) {
-throw new IllegalArgumentException("Nothing was persisted, because entity \"" + id + "\" would have more than " + MAX_ROWS_IN_FIFTH_VERSION + " rows in " + view.view + ", which " + ViewIndex.needsUpgrade(ProtocolVersion.SIXTH) + ".");
-}
-RestingValue failure = own.failureIn(view.keys);
-            if (failure != null && index.isWorking(view) && rowsIn(index, before, id).failureIn(view.keys) == null) {
+            if (index.context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH
+                    && own.countIn(view.keys) > MAX_ROWS_IN_FIFTH_VERSION
+                    && rowsIn(index, before, id).countIn(view.keys) <= MAX_ROWS_IN_FIFTH_VERSION) {
+                throw new IllegalArgumentException("Nothing was persisted, because entity \"" + id
+                        + "\" would have more than " + MAX_ROWS_IN_FIFTH_VERSION + " rows in " + view.view + ", which "
+                        + ViewIndex.needsUpgrade(ProtocolVersion.SIXTH) + ".");
+            }
+            RestingValue failure = own.failureIn(view.keys);
+            if (failure != null
+                    && index.isWorking(view)
+                    && rowsIn(index, before, id).failureIn(view.keys) == null) {
                 throw new IllegalArgumentException(
                         "Nothing was persisted, because " + view.view + " cannot compute the new rows of entity \"" + id
                                 + "\": " + ViewState.reasonIn(StoredValue.of(failure), index.functions.codec())
@@ -47,5 +53,4 @@ RestingValue failure = own.failureIn(view.keys);
         EntityRecord record = table.find(index.key.sliceOf(id), id);
         return record == null ? EntityRows.NONE : record.viewRows(id, index.functions);
     }
-
-    }
+}

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.Predicate;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.internal.storage.RowSource.Found;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.KeyCodec;
 import org.uitto.entity.internal.view.MergedPositions;
@@ -15,127 +17,153 @@ import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
-import org.uitto.entity.ViewQuery;
-import org.uitto.entity.internal.storage.RowSource.Found;
 import org.uitto.kryo.StoredValue;
 
 /** Serves one request for the rows of a view, with a bounded amount of work. Blocks if there is a store, and is used once. */
 final class ViewScan {
-private static final int MAX_EXAMINED_ROWS = 10_000;
+    private static final int MAX_EXAMINED_ROWS = 10_000;
 
-/** With one more row, a reply still fits into a message that is not chunked. */
-private static final int MAX_REPLY_BYTES = 48_000;
+    /** With one more row, a reply still fits into a message that is not chunked. */
+    private static final int MAX_REPLY_BYTES = 48_000;
 
-private final RowSource source;
-private final ViewState view;
-private final ExtendedViewRequest<?> request;
-private final ViewRange range;
-private final boolean isCount;
-private final int limit;
-private final List<ViewReply.Row> rows = new ArrayList<>();
-private byte[] lastPosition = {};
-private int examinedCount;
-private int count;
-private int lengthBytes;
-private boolean isStopped;
+    private final RowSource source;
+    private final ViewState view;
+    private final ExtendedViewRequest<?> request;
+    private final ViewRange range;
+    private final boolean isCount;
+    private final int limit;
+    private final List<ViewReply.Row> rows = new ArrayList<>();
+    private byte[] lastPosition = {};
+    private int examinedCount;
+    private int count;
+    private int lengthBytes;
+    private boolean isStopped;
 
-ViewScan(RowSource source, ViewState view, ExtendedViewRequest<?> request) {
-ViewRequest<?> basic = request.basic();
-this.source = source; this.view = view; this.request = request;
-this.range = new ViewRange(new byte[0], basic.from(), basic.until(), basic.isDescending(), request.prefixes(), request.after());
-this.isCount = basic.limit() <= ViewRequest.COUNT;
-int maxCount = request.maxCount() > 0 ? request.maxCount() : Integer.MAX_VALUE;
-this.limit = isCount ? maxCount : Math.min(basic.limit(), ViewQuery.MAX_PAGE_ROWS);
-}
+    ViewScan(RowSource source, ViewState view, ExtendedViewRequest<?> request) {
+        ViewRequest<?> basic = request.basic();
+        this.source = source;
+        this.view = view;
+        this.request = request;
+        this.range = new ViewRange(
+                new byte[0], basic.from(), basic.until(), basic.isDescending(), request.prefixes(), request.after());
+        this.isCount = basic.limit() <= ViewRequest.COUNT;
+        int maxCount = request.maxCount() > 0 ? request.maxCount() : Integer.MAX_VALUE;
+        this.limit = isCount ? maxCount : Math.min(basic.limit(), ViewQuery.MAX_PAGE_ROWS);
+    }
 
-/** @param noValue the value of a row that stands for a distinct key part */
-ViewReply run(StoredValue noValue) {
-if (request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT) { addDistinct(noValue); }
-else if (range.isMerged()) { addMerged(); }
-else if (isCount && source.hasOnlyRecent()) { countInTree(); }
-else { visit(range, !isCount, this::add); }
-return new ViewReply(view.view.version(), count, rows, isStopped ? lastPosition : new byte[0], List.of());
-}
+    /** @param noValue the value of a row that stands for a distinct key part */
+    ViewReply run(StoredValue noValue) {
+        if (request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT) {
+            addDistinct(noValue);
+        } else if (range.isMerged()) {
+            addMerged();
+        } else if (isCount && source.hasOnlyRecent()) {
+            countInTree();
+        } else {
+            visit(range, !isCount, this::add);
+        }
+        return new ViewReply(view.view.version(), count, rows, isStopped ? lastPosition : new byte[0], List.of());
+    }
 
-private byte[] keyAt(byte[] position) { return view.keys.key(ViewKeys.Kind.ROW, position); }
+    private byte[] keyAt(byte[] position) {
+        return view.keys.key(ViewKeys.Kind.ROW, position);
+    }
 
-private void visit(ViewRange part, boolean needsValues, Predicate<Found> visitor) {
-source.visit(keyAt(part.lowest()), keyAt(part.end()), part.isDescending(), needsValues, visitor);
-}
+    private void visit(ViewRange part, boolean needsValues, Predicate<Found> visitor) {
+        source.visit(keyAt(part.lowest()), keyAt(part.end()), part.isDescending(), needsValues, visitor);
+    }
 
-/** Returns whether to continue. */
-private boolean add(Found found) {
-if (request.through().length > 0 && range.order().compare(found.position(), request.through()) > 0) { return false; }
-isStopped = examinedCount++ == MAX_EXAMINED_ROWS || (found.isCurrent() && (count == limit || lengthBytes >= MAX_REPLY_BYTES));
-if (isStopped) { return false; }
-lastPosition = found.position();
-count += found.isCurrent() ? 1 : 0;
-if (found.isCurrent() && !isCount) {
-StoredValue value = found.value().get();
-rows.add(new ViewReply.Row(lastPosition, value));
-lengthBytes += ViewKeys.PREFIX_BYTES + lastPosition.length + value.lengthBytes();
-}
-return true;
-}
+    /** Returns whether to continue. */
+    private boolean add(Found found) {
+        if (request.through().length > 0 && range.order().compare(found.position(), request.through()) > 0) {
+            return false;
+        }
+        isStopped = examinedCount++ == MAX_EXAMINED_ROWS
+                || (found.isCurrent() && (count == limit || lengthBytes >= MAX_REPLY_BYTES));
+        if (isStopped) {
+            return false;
+        }
+        lastPosition = found.position();
+        count += found.isCurrent() ? 1 : 0;
+        if (found.isCurrent() && !isCount) {
+            StoredValue value = found.value().get();
+            rows.add(new ViewReply.Row(lastPosition, value));
+            lengthBytes += ViewKeys.PREFIX_BYTES + lastPosition.length + value.lengthBytes();
+        }
+        return true;
+    }
 
-/** Takes logarithmic time, because the tree knows the sizes of its branches. */
-private void countInTree() {
-ViewRange counted = request.through().length == 0 ? range : range.through(request.through());
-int first = source.recent().countBelow(keyAt(counted.lowest()));
-int end = source.recent().countBelow(keyAt(counted.end()));
-count = Math.max(0, Math.min(limit, end - first));
-isStopped = end - first > limit;
-if (isStopped) { lastPosition = RowSource.positionOf(source.recent().keyAt(range.isDescending() ? end - count : first + count - 1)); }
-}
+    /** Takes logarithmic time, because the tree knows the sizes of its branches. */
+    private void countInTree() {
+        ViewRange counted = request.through().length == 0 ? range : range.through(request.through());
+        int first = source.recent().countBelow(keyAt(counted.lowest()));
+        int end = source.recent().countBelow(keyAt(counted.end()));
+        count = Math.max(0, Math.min(limit, end - first));
+        isStopped = end - first > limit;
+        if (isStopped) {
+            lastPosition =
+                    RowSource.positionOf(source.recent().keyAt(range.isDescending() ? end - count : first + count - 1));
+        }
+    }
 
-/** Seeks once for each value. Its position is the end of the rows with that value, in the direction of the scan. */
-private void addDistinct(StoredValue noValue) {
-int offset = request.distinctOffset();
-int countBefore;
-do {
-countBefore = count;
-visit(count == 0 ? range : range.following(lastPosition), false, found -> {
-if (!found.isCurrent()) { return true; }
-byte[] start = Arrays.copyOf(found.position(), KeyCodec.endOfPart(found.position(), offset));
-add(new Found(range.isDescending() ? start : ViewKeys.concat(start, ViewRange.AFTER_ALL), true, () -> noValue));
-return false;
-});
-} while (count > countBefore);
-}
+    /** Seeks once for each value. Its position is the end of the rows with that value, in the direction of the scan. */
+    private void addDistinct(StoredValue noValue) {
+        int offset = request.distinctOffset();
+        int countBefore;
+        do {
+            countBefore = count;
+            visit(count == 0 ? range : range.following(lastPosition), false, found -> {
+                if (!found.isCurrent()) {
+                    return true;
+                }
+                byte[] start = Arrays.copyOf(found.position(), KeyCodec.endOfPart(found.position(), offset));
+                add(new Found(
+                        range.isDescending() ? start : ViewKeys.concat(start, ViewRange.AFTER_ALL),
+                        true,
+                        () -> noValue));
+                return false;
+            });
+        } while (count > countBefore);
+    }
 
-private void addMerged() {
-Queue<PrefixRows> heads = new PriorityQueue<>(Comparator.comparing(each -> each.buffer.element().position(), range.order()));
-range.merged().stream().map(PrefixRows::new).filter(PrefixRows::hasNext).forEach(heads::add);
-while (!heads.isEmpty()) {
-PrefixRows first = heads.remove();
-if (!add(first.buffer.remove())) { return; } else if (first.hasNext()) { heads.add(first); }
-}
-}
+    private void addMerged() {
+        Queue<PrefixRows> heads = new PriorityQueue<>(
+                Comparator.comparing(each -> each.buffer.element().position(), range.order()));
+        range.merged().stream().map(PrefixRows::new).filter(PrefixRows::hasNext).forEach(heads::add);
+        while (!heads.isEmpty()) {
+            PrefixRows first = heads.remove();
+            if (!add(first.buffer.remove())) {
+                return;
+            } else if (first.hasNext()) {
+                heads.add(first);
+            }
+        }
+    }
 
-/** The rows of one merged prefix. It reads them in growing batches, because most prefixes add few rows to a page. */
-private final class PrefixRows {
-final Queue<Found> buffer = new ArrayDeque<>(1);
-private ViewRange rest;
+    /** The rows of one merged prefix. It reads them in growing batches, because most prefixes add few rows to a page. */
+    private final class PrefixRows {
+        final Queue<Found> buffer = new ArrayDeque<>(1);
+        private ViewRange rest;
 
-/** 0 after the last row. */
-private int batchSize;
+        /** 0 after the last row. */
+        private int batchSize;
 
-PrefixRows(byte[] prefix) {
-this.rest = range.partWith(prefix);
-this.batchSize = Math.min(limit, MAX_EXAMINED_ROWS) / range.merged().size() + 1;
-}
+        PrefixRows(byte[] prefix) {
+            this.rest = range.partWith(prefix);
+            this.batchSize = Math.min(limit, MAX_EXAMINED_ROWS) / range.merged().size() + 1;
+        }
 
-boolean hasNext() {
-if (buffer.isEmpty() && batchSize > 0) {
-visit(rest, !isCount, found -> {
-byte[] merged = MergedPositions.of(rest.prefix(), found.position(), rest.prefix().length);
-buffer.add(new Found(merged, found.isCurrent(), found.value()));
-rest = buffer.size() == batchSize ? rest.following(found.position()) : rest;
-return buffer.size() < batchSize;
-});
-batchSize = buffer.size() < batchSize ? 0 : 2 * batchSize;
-}
-return !buffer.isEmpty();
-}
-}
+        boolean hasNext() {
+            if (buffer.isEmpty() && batchSize > 0) {
+                visit(rest, !isCount, found -> {
+                    byte[] merged = MergedPositions.of(rest.prefix(), found.position(), rest.prefix().length);
+                    buffer.add(new Found(merged, found.isCurrent(), found.value()));
+                    rest = buffer.size() == batchSize ? rest.following(found.position()) : rest;
+                    return buffer.size() < batchSize;
+                });
+                batchSize = buffer.size() < batchSize ? 0 : 2 * batchSize;
+            }
+            return !buffer.isEmpty();
+        }
+    }
 }

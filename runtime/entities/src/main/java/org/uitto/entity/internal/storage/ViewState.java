@@ -106,10 +106,12 @@ final class ViewState {
     List<ViewReply.Row> failureRows(RowSource source, byte[] after, int limit) {
         List<ViewReply.Row> rows = new ArrayList<>();
         byte[] from = keys.key(ViewKeys.Kind.FAILURE, ViewKeys.concat(after, (byte) 0));
-source.visit(from, keys.key(ViewKeys.Kind.END), false, true, found -> {
-if (found.isCurrent()) { rows.add(new ViewReply.Row(found.position(), found.value().get())); }
-return rows.size() < limit;
-});
-return rows;
+        source.visit(from, keys.key(ViewKeys.Kind.END), false, true, found -> {
+            if (found.isCurrent()) {
+                rows.add(new ViewReply.Row(found.position(), found.value().get()));
+            }
+            return rows.size() < limit;
+        });
+        return rows;
     }
 }

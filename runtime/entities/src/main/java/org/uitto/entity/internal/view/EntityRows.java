@@ -21,11 +21,15 @@ public record EntityRows(
     private static final int OVERHEAD_BYTES_PER_ROW = 200;
 
     /** Returns the index of the row with an equal key; negative if there is none. */
-public int indexOf(byte[] key) { return Arrays.binarySearch(keys, key, Arrays::compareUnsigned); }
+    public int indexOf(byte[] key) {
+        return Arrays.binarySearch(keys, key, Arrays::compareUnsigned);
+    }
 
-public int countIn(ViewKeys view) { return (int) Arrays.stream(keys).filter(view::contains).count(); }
+    public int countIn(ViewKeys view) {
+        return (int) Arrays.stream(keys).filter(view::contains).count();
+    }
 
-/** Returns why the rows of a view are unknown; null if they are known. */
+    /** Returns why the rows of a view are unknown; null if they are known. */
     public @Nullable RestingValue failureIn(ViewKeys view) {
         for (int i = 0; i < keys.length; i++) {
             if (ViewKeys.isFailure(keys[i]) && view.contains(keys[i])) {

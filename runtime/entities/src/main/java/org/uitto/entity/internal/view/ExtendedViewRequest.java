@@ -16,8 +16,16 @@ import org.uitto.entity.EntityCommand;
  * @param distinctOffset the offset of the key part whose distinct values are wanted instead of rows, or {@link #NOT_DISTINCT}
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-public record ExtendedViewRequest<Command>(ViewRequest<Command> basic, boolean skipsFailed, List<byte[]> prefixes, byte[] after, byte[] through, int maxCount, int distinctOffset) implements EntityCommand<Command> {
-public static final int NOT_DISTINCT = -1;
+public record ExtendedViewRequest<Command>(
+        ViewRequest<Command> basic,
+        boolean skipsFailed,
+        List<byte[]> prefixes,
+        byte[] after,
+        byte[] through,
+        int maxCount,
+        int distinctOffset)
+        implements EntityCommand<Command> {
+    public static final int NOT_DISTINCT = -1;
 
     /** Returns a request of either kind in this form; null for any other command. */
     public static <Command> @Nullable ExtendedViewRequest<Command> of(EntityCommand<Command> command) {
@@ -28,7 +36,11 @@ public static final int NOT_DISTINCT = -1;
     }
 
     public boolean hasOptions() {
-        return skipsFailed || !prefixes.isEmpty() || through.length > 0 || maxCount > 0 || distinctOffset != NOT_DISTINCT;
+        return skipsFailed
+                || !prefixes.isEmpty()
+                || through.length > 0
+                || maxCount > 0
+                || distinctOffset != NOT_DISTINCT;
     }
 
     public ActorRef<ViewReply> replyTo() {

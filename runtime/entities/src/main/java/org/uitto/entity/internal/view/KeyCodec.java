@@ -264,9 +264,13 @@ public final class KeyCodec {
     }
 
     /** Returns the end of the part that starts at {@code offset}, exclusive. */
-public static int endOfPart(byte[] bytes, int offset) { ByteBuffer input = ByteBuffer.wrap(bytes).position(offset); read(input); return input.position(); }
+    public static int endOfPart(byte[] bytes, int offset) {
+        ByteBuffer input = ByteBuffer.wrap(bytes).position(offset);
+        read(input);
+        return input.position();
+    }
 
-private static @Nullable Object read(ByteBuffer input) {
+    private static @Nullable Object read(ByteBuffer input) {
         int tag = input.get();
         return switch (tag) {
             case NULL -> null;

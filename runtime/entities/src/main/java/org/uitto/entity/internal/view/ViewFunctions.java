@@ -1,12 +1,12 @@
 package org.uitto.entity.internal.view;
 
-import java.util.stream.IntStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,10 +27,10 @@ public final class ViewFunctions {
     private static final Logger LOG = LoggerFactory.getLogger(ViewFunctions.class);
     private static final int MAX_LOGGED = 3;
     private static final int MAX_FAILURE_CHARS = 600;
-private static final int MAX_BYTES_PER_ENTITY = 4 << 20;
+    private static final int MAX_BYTES_PER_ENTITY = 4 << 20;
 
-/** One byte numbers an entity's rows with the same key. */
-private static final int MAX_ROWS_PER_KEY = 100;
+    /** One byte numbers an entity's rows with the same key. */
+    private static final int MAX_ROWS_PER_KEY = 100;
 
     private static final Comparator<View.Row<RestingValue>> ROW_ORDER =
             Comparator.<View.Row<RestingValue>, Key>comparing(View.Row::key)
@@ -39,8 +39,8 @@ private static final int MAX_ROWS_PER_KEY = 100;
     private final List<View<?, ?>> views;
     private final List<ViewKeys> keys;
 
-/** The indexes of the views, in the order of their keys. */
-private final int[] order;
+    /** The indexes of the views, in the order of their keys. */
+    private final int[] order;
 
     private final KryoCodec codec;
     private final Function<String, ReplicatedBehavior<?, ?, ?>> behaviors;
@@ -50,7 +50,12 @@ private final int[] order;
     public ViewFunctions(
             List<View<?, ?>> views, KryoCodec codec, Function<String, ReplicatedBehavior<?, ?, ?>> behaviors) {
         this.views = views;
-        this.keys = views.stream().map(ViewKeys::of).toList();this.order = IntStream.range(0, views.size()).boxed().sorted(Comparator.comparing(i -> keys.get(i).id(), Integer::compareUnsigned)).mapToInt(i -> i).toArray();
+        this.keys = views.stream().map(ViewKeys::of).toList();
+        this.order = IntStream.range(0, views.size())
+                .boxed()
+                .sorted(Comparator.comparing(i -> keys.get(i).id(), Integer::compareUnsigned))
+                .mapToInt(i -> i)
+                .toArray();
         this.codec = codec;
         this.behaviors = behaviors;
     }
@@ -113,7 +118,9 @@ private final int[] order;
     /** Returns the rows of an entity whose state is unknown. */
     public EntityRows failed(String entityId, String reason) {
         Collector rows = new Collector(entityId);
-        for (int i : order) { rows.addFailure(keys.get(i), reason); }
+        for (int i : order) {
+            rows.addFailure(keys.get(i), reason);
+        }
         return rows.result();
     }
 
@@ -138,30 +145,40 @@ private final int[] order;
             throws KryoSerializationException {
         List<View.Row<RestingValue>> serialized = new ArrayList<>(rows.size());
         int totalBytes = 0;
-for (View.Row<?> row : rows) {
+        for (View.Row<?> row : rows) {
             RestingValue bytes = codec.rest(row.value());
             if (bytes.lengthBytes() > View.MAX_VALUE_BYTES) {
                 throw new ViewLimitException("The value of a row", bytes.lengthBytes(), View.MAX_VALUE_BYTES, "bytes");
             }
             serialized.add(View.row(row.key(), bytes));
-totalBytes += row.key().toBytes().length + bytes.lengthBytes();
-if (totalBytes > MAX_BYTES_PER_ENTITY) { throw new ViewLimitException("The entity", totalBytes, MAX_BYTES_PER_ENTITY, "or more bytes of rows"); }
+            totalBytes += row.key().toBytes().length + bytes.lengthBytes();
+            if (totalBytes > MAX_BYTES_PER_ENTITY) {
+                throw new ViewLimitException("The entity", totalBytes, MAX_BYTES_PER_ENTITY, "or more bytes of rows");
+            }
         }
         serialized.sort(ROW_ORDER);
-for (int i = MAX_ROWS_PER_KEY; i < serialized.size(); i++) {
-if (serialized.get(i).key().equals(serialized.get(i - MAX_ROWS_PER_KEY).key())) {
-throw new ViewLimitException("The entity", MAX_ROWS_PER_KEY + 1, MAX_ROWS_PER_KEY, "or more rows with the same key");
-}
-}
+        for (int i = MAX_ROWS_PER_KEY; i < serialized.size(); i++) {
+            if (serialized
+                    .get(i)
+                    .key()
+                    .equals(serialized.get(i - MAX_ROWS_PER_KEY).key())) {
+                throw new ViewLimitException(
+                        "The entity", MAX_ROWS_PER_KEY + 1, MAX_ROWS_PER_KEY, "or more rows with the same key");
+            }
+        }
         return serialized;
     }
 
     /** Returns a text as the value of a row. */
-public RestingValue valueOf(String text) {
-try { return codec.rest(text); } catch (KryoSerializationException e) { throw new IllegalStateException("A string cannot be serialized", e); }
-}
+    public RestingValue valueOf(String text) {
+        try {
+            return codec.rest(text);
+        } catch (KryoSerializationException e) {
+            throw new IllegalStateException("A string cannot be serialized", e);
+        }
+    }
 
-private final class Collector {
+    private final class Collector {
         private final String entityId;
         private final List<byte[]> rowKeys = new ArrayList<>(views.size());
         private final List<RestingValue> values = new ArrayList<>(views.size());
@@ -186,7 +203,7 @@ private final class Collector {
         void addFailure(ViewKeys view, @Nullable Object reason) {
             String text = String.valueOf(reason).replaceAll("\\p{Cntrl}", " ");
             values.add(valueOf(text.substring(0, Math.min(text.length(), MAX_FAILURE_CHARS))));
-rowKeys.add(view.rowKey(Kind.FAILURE, new byte[0], entityId, 0));
+            rowKeys.add(view.rowKey(Kind.FAILURE, new byte[0], entityId, 0));
         }
 
         EntityRows result() {

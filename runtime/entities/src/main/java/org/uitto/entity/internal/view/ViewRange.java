@@ -1,10 +1,10 @@
 package org.uitto.entity.internal.view;
 
-import java.util.List;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.uitto.replicated.InvalidArgumentException;
 
@@ -18,7 +18,8 @@ import org.uitto.replicated.InvalidArgumentException;
  * @param after the merged position that precedes the first row; empty for none
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-public record ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDescending, List<byte[]> merged, byte[] after) {
+public record ViewRange(
+        byte[] prefix, byte[] from, byte[] until, boolean isDescending, List<byte[]> merged, byte[] after) {
     /** Sorts after every part of a key. */
     public static final byte AFTER_ALL = -1;
 
@@ -26,29 +27,45 @@ public record ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDesc
 
     private static final int MAX_CURSOR_CHARS = 6_000;
 
-    public ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDescending) { this(prefix, from, until, isDescending, List.of(), new byte[0]); }
+    public ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDescending) {
+        this(prefix, from, until, isDescending, List.of(), new byte[0]);
+    }
 
-public ViewRange withBounds(byte[] newFrom, byte[] newUntil) { return new ViewRange(prefix, newFrom, newUntil, isDescending, merged, after); }
+    public ViewRange withBounds(byte[] newFrom, byte[] newUntil) {
+        return new ViewRange(prefix, newFrom, newUntil, isDescending, merged, after);
+    }
 
-public ViewRange withDirection(boolean descends) { return new ViewRange(prefix, from, until, descends, merged, after); }
+    public ViewRange withDirection(boolean descends) {
+        return new ViewRange(prefix, from, until, descends, merged, after);
+    }
 
-/** @param prefixes none may start with another. An empty list becomes a prefix that no key has */
-public ViewRange merging(List<byte[]> prefixes) {
-return new ViewRange(new byte[0], from, until, isDescending, prefixes.isEmpty() ? List.of(new byte[] {AFTER_ALL}) : prefixes, after);
-}
+    /** Returns a copy with prefixes of which none starts with another. An empty list becomes a prefix that no key has. */
+    public ViewRange merging(List<byte[]> prefixes) {
+        return new ViewRange(
+                new byte[0],
+                from,
+                until,
+                isDescending,
+                prefixes.isEmpty() ? List.of(new byte[] {AFTER_ALL}) : prefixes,
+                after);
+    }
 
-public boolean isMerged() { return !merged.isEmpty(); }
+    public boolean isMerged() {
+        return !merged.isEmpty();
+    }
 
-/** Returns the part that has one of the merged prefixes. */
-public ViewRange partWith(byte[] own) {
-ViewRange part = new ViewRange(own, from, until, isDescending);
-if (after.length == 0) { return part; }
-// An entity may have rows that differ only in their prefixes.
-byte[] rest = MergedPositions.restOf(after);
-return part.startingAt(rest, order().compare(MergedPositions.of(own, rest, 0), after) > 0);
-}
+    /** Returns the part that has one of the merged prefixes. */
+    public ViewRange partWith(byte[] own) {
+        ViewRange part = new ViewRange(own, from, until, isDescending);
+        if (after.length == 0) {
+            return part;
+        }
+        // An entity may have rows that differ only in their prefixes.
+        byte[] rest = MergedPositions.restOf(after);
+        return part.startingAt(rest, order().compare(MergedPositions.of(own, rest, 0), after) > 0);
+    }
 
-public byte[] lowest() {
+    public byte[] lowest() {
         return ViewKeys.concat(prefix, from);
     }
 
@@ -63,24 +80,32 @@ public byte[] lowest() {
 
     /** Returns the part that follows {@code position} in this direction. */
     public ViewRange following(byte[] position) {
-        return isMerged() ? new ViewRange(prefix, from, until, isDescending, merged, position) : startingAt(Arrays.copyOfRange(position, prefix.length, position.length), false);
-}
+        return isMerged()
+                ? new ViewRange(prefix, from, until, isDescending, merged, position)
+                : startingAt(Arrays.copyOfRange(position, prefix.length, position.length), false);
+    }
 
-/** Returns the part that ends with {@code position} in this direction. Not for merged prefixes. */
-public ViewRange through(byte[] position) {
-return withDirection(!isDescending).startingAt(Arrays.copyOfRange(position, prefix.length, position.length), true).withDirection(isDescending);
-}
+    /** Returns the part that ends with {@code position} in this direction. Not for merged prefixes. */
+    public ViewRange through(byte[] position) {
+        return withDirection(!isDescending)
+                .startingAt(Arrays.copyOfRange(position, prefix.length, position.length), true)
+                .withDirection(isDescending);
+    }
 
-/** Returns the part whose keys are longer than the prefix. */
-public ViewRange withFurtherPart() { return from.length == 0 ? withBounds(new byte[] {1}, until) : this; }
+    /** Returns the part whose keys are longer than the prefix. */
+    public ViewRange withFurtherPart() {
+        return from.length == 0 ? withBounds(new byte[] {1}, until) : this;
+    }
 
-private ViewRange startingAt(byte[] rest, boolean isInclusive) {
-byte[] bound = isInclusive == isDescending ? ViewKeys.concat(rest, (byte) 0) : rest;
-if (isDescending) { return Arrays.compareUnsigned(bound, until) < 0 ? withBounds(from, bound) : this; }
-return Arrays.compareUnsigned(bound, from) > 0 ? withBounds(bound, until) : this;
-}
+    private ViewRange startingAt(byte[] rest, boolean isInclusive) {
+        byte[] bound = isInclusive == isDescending ? ViewKeys.concat(rest, (byte) 0) : rest;
+        if (isDescending) {
+            return Arrays.compareUnsigned(bound, until) < 0 ? withBounds(from, bound) : this;
+        }
+        return Arrays.compareUnsigned(bound, from) > 0 ? withBounds(bound, until) : this;
+    }
 
-/** Returns the cursor that follows a position in one version of a view. */
+    /** Returns the cursor that follows a position in one version of a view. */
     public String cursorOf(ViewKeys view, byte[] position) {
         int restBytes = position.length - prefix.length;
         ByteBuffer cursor = ByteBuffer.allocate(Integer.BYTES + restBytes)
@@ -101,7 +126,8 @@ return Arrays.compareUnsigned(bound, from) > 0 ? withBounds(bound, until) : this
         }
         if (bytes.length > Integer.BYTES) {
             byte[] position = ViewKeys.concat(prefix, Arrays.copyOfRange(bytes, Integer.BYTES, bytes.length));
-            if (ByteBuffer.wrap(bytes).getInt() == checksumOf(view, position) && (!isMerged() || MergedPositions.isValid(position))) {
+            if (ByteBuffer.wrap(bytes).getInt() == checksumOf(view, position)
+                    && (!isMerged() || MergedPositions.isValid(position))) {
                 return following(position);
             }
         }

@@ -441,7 +441,7 @@ public final class CommittedState<Event, State> {
         try {
             state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), reader.stateListener));
             snapshot.metadata()
-                    .get(EntryMetadata.BUILT_VIEWS)
+                    .get(EntryMetadata.VIEW_CHECKSUMS)
                     .ifPresent(views -> store().ifPresent(store -> store.restoreBuiltViews(views)));
         } catch (CodecException e) {
             reader.skip(Extent.STATE, reader.unknownIn(e, index));

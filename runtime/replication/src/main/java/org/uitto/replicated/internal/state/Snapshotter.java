@@ -348,7 +348,7 @@ public final class Snapshotter {
         StateVersion<?> version = applied.version();
         return content -> {
             EntryMetadata withViews =
-                    SnapshotCodec.with(otherMetadata, EntryMetadata.BUILT_VIEWS, version.builtViews());
+                    SnapshotCodec.with(otherMetadata, EntryMetadata.VIEW_CHECKSUMS, version.builtViews());
             EntryMetadata logMetadata =
                     erasures.lastIndex() == 0 ? withViews : withViews.with(EntryMetadata.ERASURES, erasures.toBytes());
             try {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The table in {@code docs/guide/schema-evolution.md} is right: each line is compiled, stored with the old classes and read with the new. */
+/** The table in {@code docs/reference/class-changes.md} is right: each line is compiled, stored with the old classes and read with the new. */
 final class ChangingClassesPageTest {
     private static final Pattern ROW = Pattern.compile("\\| `([^`]+)` \\| `([^`]+)` \\| `(new [^`]+)` \\| (.+) \\|");
     private static final Pattern DECLARED = Pattern.compile("(record|enum) (\\w+)");
@@ -41,7 +41,7 @@ final class ChangingClassesPageTest {
     @TestFactory
     List<DynamicTest> eachTableRowBehavesAsDocumented() throws IOException {
         List<DynamicTest> tests = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of("../docs/guide/schema-evolution.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/reference/class-changes.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 int number = tests.size();

@@ -1,6 +1,8 @@
 package org.uitto.testkit;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,22 +14,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.kryo.Omission;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
+import org.uitto.testkit.internal.released.ReleasedSchemas;
 import org.uitto.testkit.internal.support.ValueFormatter;
 
 /**
- * A golden-file test of serialization compatibility: checks that today's classes can read the commands, events and
- * states that earlier releases wrote. The serialized values are kept in a file of your project. Needs no test
- * framework.
+ * A golden-file test of serialization compatibility: checks that today's classes can read the commands, events, states and replies
+ * that earlier releases wrote. Their schemas are kept in a file of your project. Needs no test framework.
  * <pre>{@code
  * ReleasedValues.in(Path.of("src/test/resources/released-values.txt"))
- *         .value("deposited, 1.0", new Deposited(100))
- *         .value("balance, 1.0", new Balance(250))
+ *         .classesOf(Account.class)
  *         .check();
  * }</pre>
  *
- * <p>A value that is not in the file yet is serialized with today's classes and added, and the check fails once: commit
+ * <p>A schema or {@linkplain #value value} that is not in the file yet is added, and the check fails once: commit
  * the file, and never change its lines. Instances are immutable; each method returns a new one. Serialization is
  * configured by {@code application.conf} on the class path.
  */
@@ -35,26 +38,46 @@ public final class ReleasedValues {
     private static final String COMMENT = "#";
     private static final String SEPARATOR = " = ";
     private static final String HEADER =
-            COMMENT + " Values as released classes have written them, for org.uitto.testkit.ReleasedValues."
-                    + " Logs hold such bytes: add lines, and change none.\n";
+            COMMENT + " Schemas and values of released classes, for org.uitto.testkit.ReleasedValues."
+                    + " Change no line, and delete one only if no stored data has that version.\n";
 
     private final Path file;
     private final Map<String, Object> values;
+    private final List<Class<?>> roots;
     private final SimulationConfig config;
 
-    private ReleasedValues(Path file, Map<String, Object> values, SimulationConfig config) {
+    private ReleasedValues(Path file, Map<String, Object> values, List<Class<?>> roots, SimulationConfig config) {
         this.file = file;
         this.values = values;
+        this.roots = roots;
         this.config = config;
     }
 
     /** Creates a check without values. {@code file} need not exist yet, and must not be shared with another test. */
     public static ReleasedValues in(Path file) {
-        return new ReleasedValues(file, Map.of(), SimulationConfig.of(ReplicatedTestKit.serialization()));
+        return new ReleasedValues(file, Map.of(), List.of(), SimulationConfig.of(serialization()));
+    }
+
+    /** Includes the migrations and modules of Jackson. These are resolved with the defaults, because they may append to those. */
+    private static Config serialization() {
+        ClassLoader loader = ReleasedValues.class.getClassLoader();
+        return ReplicatedTestKit.serialization().withFallback(ConfigFactory.parseResources(loader, "application.conf")
+                .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
+                .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
+                .withOnlyPath("pekko.serialization"));
     }
 
     /**
-     * Adds a value.
+     * Adds the schemas of classes that Kryo or Jackson serializes, with those of their subtypes, fields and replies.
+     *
+     * @param types behaviors, which stand for their commands, events and state; or any serialized classes and their interfaces
+     */
+    public ReleasedValues classesOf(Class<?>... types) {
+        return new ReleasedValues(file, values, Stream.concat(roots.stream(), Stream.of(types)).toList(), config);
+    }
+
+    /**
+     * Adds a value, to check what no schema shows: the result of a migration, or the format of another serializer.
      *
      * @param name its name in the file, preferably including the release that wrote it
      * @param expected the value that today's classes must read
@@ -69,7 +92,7 @@ public final class ReleasedValues {
         if (more.put(name, expected) != null) {
             throw new IllegalArgumentException("There are two values called \"" + name + "\": give each its own name");
         }
-        return new ReleasedValues(file, more, config);
+        return new ReleasedValues(file, more, roots, config);
     }
 
     /**
@@ -78,32 +101,45 @@ public final class ReleasedValues {
      */
     public ReleasedValues config(Config first) {
         return new ReleasedValues(
-                file, values, SimulationConfig.of(first.withFallback(ReplicatedTestKit.serialization())));
+                file, values, roots, SimulationConfig.of(first.withFallback(serialization())));
     }
 
     /**
-     * Reads and compares all values in the file.
+     * Compares all schemas and values in the file with today's classes.
      *
-     * @throws AssertionError if a value is read differently than expected or cannot be read, or if a value was not in
-     *     the file yet; the message gives the remedy
+     * @throws AssertionError if a class is incompatible, or a value is read differently than expected, or if a schema or value was not in
+     *     the file yet; the message lists all problems with their remedies
      */
     public void check() {
-        Map<String, String> stored = stored();
-        StoredValueCodec codec =
-                new StoredValueCodec(World.ofSeed(1).boot(config).system());
-        List<String> problems = new ArrayList<>();
-        stored.forEach((name, bytes) -> problem(codec, name, bytes)
+        Contents stored = stored();
+        ActorSystem<?> system = World.ofSeed(1).boot(config).system();
+        StoredValueCodec codec = new StoredValueCodec(system);
+        ReleasedSchemas schemas = new ReleasedSchemas(system);
+        List<String> lines = new ArrayList<>(schemas.newLines(roots, stored.schemas.values()));
+        List<String> problems = new ArrayList<>(schemas.problemsOf(stored.schemas));
+        if (!problems.isEmpty()) {
+            problems.add(0, "Today's classes cannot read all that is described in " + file + ":");
+            problems.add("Delete a line instead only if its version was never deployed, or if no stored data has it anymore.");
+        }
+        stored.values.forEach((name, bytes) -> problem(codec, name, bytes)
                 .ifPresent(text -> problems.add("\"" + name + "\" of " + file + " " + text)));
         if (!problems.isEmpty()) {
             throw new AssertionError(String.join("\n", problems));
         }
-        Map<String, Object> fresh = new LinkedHashMap<>(values);
-        fresh.keySet().removeAll(stored.keySet());
-        if (!fresh.isEmpty()) {
-            add(fresh, codec);
-            throw new AssertionError(
-                    file + " had no bytes of \"" + String.join("\", \"", fresh.keySet())
-                            + "\": they were added, as today's classes write them. Commit the file; from now on this check verifies that your classes can read them.");
+        List<String> missing = new ArrayList<>();
+        if (!lines.isEmpty()) {
+            missing.add("no schema of " + lines.size() + " new or changed " + (lines.size() == 1 ? "class" : "classes"));
+        }
+        values.forEach((name, value) -> {
+            if (!stored.values.containsKey(name)) {
+                missing.add("no bytes of \"" + name + "\"");
+                lines.add(name + SEPARATOR + HexFormat.of().formatHex(codec.write(value)));
+            }
+        });
+        if (!lines.isEmpty()) {
+            append(lines);
+            throw new AssertionError(file + " had " + String.join(", ", missing)
+                    + ", and was extended. Commit the file; from now on this check verifies that your classes can read such data.");
         }
     }
 
@@ -142,36 +178,40 @@ public final class ReleasedValues {
         return read.equals(written) || Arrays.equals(codec.write(read), codec.write(written));
     }
 
-    private Map<String, String> stored() {
-        Map<String, String> stored = new LinkedHashMap<>();
+    /** The values by their names, and the lines with schemas by their numbers. */
+    private record Contents(Map<String, String> values, Map<Integer, String> schemas) {}
+
+    private Contents stored() {
+        List<String> lines;
         try {
-            for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-                int separatorAt = line.lastIndexOf(SEPARATOR);
-                if (separatorAt > 0 && !line.startsWith(COMMENT)) {
-                    stored.put(line.substring(0, separatorAt), line.substring(separatorAt + SEPARATOR.length()));
-                } else if (!line.isBlank() && !line.startsWith(COMMENT)) {
-                    throw new AssertionError(file + " has a line that is not NAME" + SEPARATOR + "BYTES: " + line);
-                }
-            }
+            lines = Files.exists(file) ? Files.readString(file).replaceFirst("^\uFEFF", "").lines().toList() : List.of();
         } catch (IOException e) {
-            throw new UncheckedIOException(file + " can't be read", e);
+            throw new UncheckedIOException(file + " can't be read as UTF-8", e);
+        }
+        Contents stored = new Contents(new LinkedHashMap<>(), new LinkedHashMap<>());
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i).strip();
+            int separatorAt = line.lastIndexOf(SEPARATOR);
+            if (ReleasedSchemas.isSchema(line)) {
+                stored.schemas.put(i + 1, line);
+            } else if (separatorAt > 0 && !line.startsWith(COMMENT)) {
+                stored.values.put(line.substring(0, separatorAt), line.substring(separatorAt + SEPARATOR.length()));
+            } else if (!line.isEmpty() && !line.startsWith(COMMENT)) {
+                throw new AssertionError(file + " has a line that is not NAME" + SEPARATOR + "BYTES: " + line + " (line " + (i + 1)
+                        + "). It is no schema either. To resolve a merge conflict, keep the lines of both sides.");
+            }
         }
         return stored;
     }
 
-    private void add(Map<String, Object> fresh, StoredValueCodec codec) {
-        StringBuilder lines = new StringBuilder();
-        fresh.forEach((name, value) -> lines.append(name)
-                .append(SEPARATOR)
-                .append(HexFormat.of().formatHex(codec.write(value)))
-                .append('\n'));
+    private void append(List<String> lines) {
         try {
             Path folder = file.toAbsolutePath().getParent();
             if (folder != null) {
                 Files.createDirectories(folder);
             }
             String before = Files.exists(file) ? Files.readString(file) : HEADER;
-            Files.writeString(file, before + (before.endsWith("\n") ? "" : "\n") + lines);
+            Files.writeString(file, before + (before.endsWith("\n") ? "" : "\n") + String.join("\n", lines) + "\n");
         } catch (IOException e) {
             throw new UncheckedIOException(file + " can't be written", e);
         }

@@ -53,7 +53,7 @@ public record JacksonMapper(Serializer serializer, Object mapper) {
     }
 
     /** Returns the settings of this serializer, including those that all of them share. */
-    Config settings(ExtendedActorSystem system) {
+    public Config settings(ExtendedActorSystem system) {
         Config shared = system.settings().config().getConfig(SETTINGS);
         String name = (String) Reflection.get(serializer, SERIALIZER, "bindingName");
         return shared.hasPath(name) ? shared.getConfig(name).withFallback(shared) : shared;

@@ -14,6 +14,13 @@ class ReleasedCounterTest {
     @Test
     void readsWhatReleasedClassesHaveWritten() {
         ReleasedValues.in(Path.of("src/test/resources/released-values.txt"))
+                .classesOf(Counter.class)
+                .check();
+    }
+
+    @Test
+    void readsTheSamplesOfReleasedClasses() {
+        ReleasedValues.in(Path.of("src/test/resources/released-samples.txt"))
                 .value("event, 1.0", new Added(5))
                 .value("state, 1.0", new Value(12))
                 .check();

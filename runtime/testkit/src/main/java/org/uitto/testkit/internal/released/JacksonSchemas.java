@@ -1,0 +1,92 @@
+package org.uitto.testkit.internal.released;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValueFactory;
+import java.io.NotSerializableException;
+import java.util.List;
+import scala.collection.immutable.List$;
+import scala.reflect.ClassTag$;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.uitto.kryo.internal.jackson.JacksonMapper;
+
+/** Writes and checks the lines {@code jackson CLASS#VERSION SERIALIZER-ID STRUCTURE}, by the rules of Pekko's Jackson serializers. */
+record JacksonSchemas(ExtendedActorSystem system) {
+    static final Pattern LINE = Pattern.compile("jackson (\\S+)#(\\d{1,9}) (-?\\d{1,10}) (.+)");
+
+    /** Returns the line of a class; empty unless it is bound to Jackson. */
+    Optional<String> lineOf(Class<?> type) {
+        return mapperOf(type).map(mapper -> "jackson " + type.getName() + "#" + versionOf(migrationOf(mapper, type.getName()), "currentVersion")
+                + " " + mapper.serializer().identifier() + " "
+                + ConfigValueFactory.fromAnyRef(new JacksonStructure(mapper).describe(type)).render(ConfigRenderOptions.concise()));
+    }
+
+    private Optional<JacksonMapper> mapperOf(Class<?> type) {
+        try {
+            return JacksonMapper.of(SerializationExtension.get(system).serializerFor(type));
+        } catch (NotSerializableException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns why the values that a match of {@link #LINE} describes are not read completely. */
+    Optional<String> problemOf(Matcher line) {
+        String stored = line.group(1);
+        int version = Integer.parseInt(line.group(2));
+        scala.Option<Serializer> serializer = SerializationExtension.get(system).serializerByIdentity().get(Integer.valueOf(line.group(3)));
+        JacksonMapper mapper = serializer.isEmpty() ? null : JacksonMapper.of(serializer.get()).orElse(null);
+        if (mapper == null) {
+            return Optional.of(stored + " was written by the Jackson serializer with the id " + line.group(3) + ". Restore it in pekko.actor.serializers.");
+        }
+        Optional<JacksonObject> migration = migrationOf(mapper, stored);
+        if (version > versionOf(migration, "supportedForwardVersion")) {
+            return Optional.of(stored + " was released with version " + version + ". Keep its JacksonMigration, with at least that currentVersion.");
+        }
+        boolean isMigrated = version != versionOf(migration, "currentVersion");
+        String name = isMigrated ? migration.orElseThrow().get("transformClassName", version, stored).toString() : stored;
+        Class<?> type = load(name).orElse(null);
+        String migrate = "let a JacksonMigration for " + stored + " with a currentVersion above " + version;
+        if (type == null) {
+            return Optional.of(name + " no longer exists. Put it back, or " + migrate + " return its new name from transformClassName.");
+        } else if (mapperOf(type).isEmpty() && mapper.settings(system).getStringList("allowed-class-prefix").stream().noneMatch(name::startsWith)) {
+            return Optional.of(name + " is no longer bound to Jackson, which therefore refuses it. List it in pekko.serialization.jackson.allowed-class-prefix.");
+        }
+        Object structure = ConfigFactory.parseString("structure = " + line.group(4)).getAnyRef("structure");
+        List<String> differences = isMigrated ? List.of() : new JacksonStructure(mapper).differences(structure, type);
+        return differences.isEmpty()
+                ? Optional.empty()
+                : Optional.of(String.join("; ", differences.stream().distinct().toList())
+                        + ". Declare an old name with @JsonAlias, and a removed property with @JsonIgnoreProperties; or " + migrate + " convert the data.");
+    }
+
+    private static int versionOf(Optional<JacksonObject> migration, String method) {
+        return migration.map(found -> (Integer) found.get(method).value()).orElse(1);
+    }
+
+    /** A serializer that writes no class names has its migration for a supertype. */
+    private Optional<JacksonObject> migrationOf(JacksonMapper mapper, String className) {
+        Config settings = mapper.settings(system);
+        return settings.getObject("migrations").unwrapped().entrySet().stream()
+                .filter(entry -> entry.getKey().equals(className)
+                        || (!settings.getBoolean("type-in-manifest")
+                                && load(entry.getKey()).flatMap(base -> load(className).filter(base::isAssignableFrom)).isPresent()))
+                .findFirst()
+                .map(entry -> new JacksonObject(system.dynamicAccess()
+                        .createInstanceFor(entry.getValue().toString(), List$.MODULE$.empty(), ClassTag$.MODULE$.AnyRef())
+                        .get()));
+    }
+
+    private Optional<Class<?>> load(String name) {
+        try {
+            return Optional.of(Class.forName(name, false, system.dynamicAccess().classLoader()));
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        }
+    }
+}

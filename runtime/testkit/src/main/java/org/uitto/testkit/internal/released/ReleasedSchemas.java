@@ -1,0 +1,125 @@
+package org.uitto.testkit.internal.released;
+
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import com.typesafe.config.ConfigException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.ConstantNames;
+import org.uitto.kryo.internal.schema.Incompatibility;
+import org.uitto.kryo.internal.schema.RegisteredType;
+
+/**
+ * Describes classes as lines of text, and compares such lines with the present classes. The line of a Kryo class is {@code kryo
+ * NAME(FIELDS) SCHEMA}. Only the hexadecimal schema is compared; the fields are for reviewers.
+ */
+public final class ReleasedSchemas {
+    private static final Pattern KRYO_LINE = Pattern.compile("kryo ([^\\s(]+)\\(.*\\) (\\p{XDigit}+)");
+
+    private final KryoCodec codec;
+    private final JacksonSchemas jackson;
+
+    private record KryoLine(int number, String name, ClassSchema schema) {}
+
+    public ReleasedSchemas(ClassicActorSystemProvider system) {
+        this.codec = KryoCodec.get(system);
+        this.jackson = new JacksonSchemas((ExtendedActorSystem) system.classicSystem());
+    }
+
+    public static boolean isSchema(String line) {
+        return KRYO_LINE.matcher(line).matches() || JacksonSchemas.LINE.matcher(line).matches();
+    }
+
+    /** Returns the sorted lines of the classes that {@code roots} lead to, without those that {@code recorded} has. */
+    public List<String> newLines(List<Class<?>> roots, Collection<String> recorded) {
+        Set<String> lines = new TreeSet<>();
+        for (Class<?> root : roots) {
+            List<String> found = StoredClasses.of(root, type -> schemaOf(type).isPresent()).stream()
+                    .flatMap(type -> Stream.concat(schemaOf(type).map(schema -> lineOf(type, schema)).stream(), jackson.lineOf(type).stream()))
+                    .toList();
+            if (found.isEmpty()) {
+                throw new IllegalArgumentException(root.getName() + " leads to no class that Kryo or Jackson serializes field by field."
+                        + " Pass a behavior, or its commands, events and state. Pass bindings that are not in application.conf to config(...),"
+                        + " and check the classes of other serializers with value(...).");
+            }
+            lines.addAll(found);
+        }
+        Set<String> known = recorded.stream().map(ReleasedSchemas::contentOf).collect(Collectors.toSet());
+        return lines.stream().filter(line -> !known.contains(contentOf(line))).toList();
+    }
+
+    private static String contentOf(String line) {
+        Matcher kryo = KRYO_LINE.matcher(line);
+        return kryo.matches() ? kryo.group(2) : line;
+    }
+
+    private Optional<ClassSchema> schemaOf(Class<?> type) {
+        return Optional.ofNullable(codec.registrations().find(type))
+                .filter(registered -> registered.id() >= RegisteredType.FIRST_USER_ID && registered.type() == type)
+                .map(registered -> codec.describe(registered.id()));
+    }
+
+    private String lineOf(Class<?> type, ClassSchema schema) {
+        List<String> parts = new ArrayList<>(ConstantNames.in(schema).formerNames().keySet());
+        schema.parts().forEach(field -> parts.add(field.describe(codec.registrations()) + " " + field.name()));
+        Output output = new Output(256, -1);
+        schema.write(output);
+        return "kryo " + KryoCodec.firstNameOf(type) + "(" + String.join(", ", parts)
+                + (schema.version() == 1 ? "" : "; version " + schema.version()) + ") " + HexFormat.of().formatHex(output.toBytes());
+    }
+
+    /** Returns all incompatibilities of the present classes with {@code lines}, which are given by their numbers. */
+    public List<String> problemsOf(Map<Integer, String> lines) {
+        List<String> problems = new ArrayList<>();
+        List<KryoLine> ofKryo = new ArrayList<>();
+        lines.forEach((number, line) -> {
+            Matcher kryo = KRYO_LINE.matcher(line);
+            Matcher other = JacksonSchemas.LINE.matcher(line);
+            try {
+                if (kryo.matches()) {
+                    ofKryo.add(new KryoLine(number, kryo.group(1), ClassSchema.read(new Input(HexFormat.of().parseHex(kryo.group(2))))));
+                } else if (other.matches()) {
+                    jackson.problemOf(other).ifPresent(text -> problems.add("Line " + number + ": " + text));
+                }
+            } catch (KryoException | IllegalArgumentException | ConfigException e) {
+                problems.add("Line " + number + " cannot be checked. If it was edited, restore it: " + e.getMessage());
+            }
+        });
+        for (Incompatibility found : codec.incompatibilities(ofKryo.stream().map(KryoLine::schema).toList())) {
+            problems.add(describe(found, ofKryo.stream().filter(line -> line.schema.id() == found.classId()).toList()));
+        }
+        for (KryoLine line : ofKryo) {
+            ClassSchema own = codec.describe(line.schema.id());
+            if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
+                problems.add("Line " + line.number + ": " + line.name + " was released with version " + line.schema.version()
+                        + ". Keep its @SchemaVersion, with at least that value.");
+            }
+        }
+        return problems;
+    }
+
+    /** Adds the lines that cause an incompatibility, and the name of an unknown class, of which a node has only the hash. */
+    private String describe(Incompatibility found, List<KryoLine> versions) {
+        List<KryoLine> causes = versions.stream()
+                .filter(line -> codec.incompatibilities(List.of(line.schema)).stream().anyMatch(alone -> alone.text().equals(found.text())))
+                .toList();
+        String name = versions.get(0).name;
+        return (causes.isEmpty() ? versions : causes).stream().map(line -> "" + line.number).collect(Collectors.joining(", ", "Line ", ": "))
+                + (codec.knows(found.classId()) ? found.text() : name + " is missing. " + found.text().replace("its.old.Name", name));
+    }
+}

@@ -1,0 +1,264 @@
+package org.uitto.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.pattern.StatusReply;
+import org.apache.pekko.serialization.jackson.JacksonMigration;
+import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.kryo.Formerly;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.Removed;
+import org.uitto.kryo.SchemaVersion;
+import org.uitto.replicated.ReplicatedBehavior;
+
+/** {@link ReleasedValues#classesOf}. A class acts as the next version of another by its id, or by replacing the name in the file. */
+class ReleasedSchemasTest {
+    @TempDir
+    private Path folder = Path.of("");
+
+    private Path file() {
+        return folder.resolve("released-values.txt");
+    }
+
+    private ReleasedValues check(String settings, Class<?> root) {
+        return ReleasedValues.in(file())
+                .config(ConfigFactory.parseString("pekko.actor.serialization-bindings.\"" + Cbor.class.getName() + "\" = jackson-cbor\n" + settings))
+                .classesOf(root);
+    }
+
+    private ReleasedValues withIds(Class<?>... types) {
+        return check(IntStream.range(0, types.length)
+                .mapToObj(i -> "uitto.kryo.registrations.\"" + types[i].getName() + "\" = " + (3000 + i))
+                .collect(Collectors.joining("\n")), types[0]);
+    }
+
+    private static void release(ReleasedValues values) {
+        String message = "" + assertThrows(AssertionError.class, values::check);
+        assertTrue(message.contains("Commit the file"), message);
+        values.check();
+    }
+
+    private void assertRefused(ReleasedValues values, String... parts) throws IOException {
+        String before = Files.readString(file());
+        String message = "" + assertThrows(AssertionError.class, values::check);
+        assertEquals(List.of(), Stream.of(parts).filter(part -> !message.contains(part)).toList(), message);
+        assertEquals(before, Files.readString(file()));
+    }
+
+    private void edit(String from, String to) throws IOException {
+        Files.writeString(file(), Files.readString(file()).replace(from, to));
+    }
+
+    abstract static class Shop extends ReplicatedBehavior<Command, Event, Map<String, Stock>> {}
+
+    interface Command extends KryoSerializable {}
+
+    record Buy(ActorRef<StatusReply<Receipt>> replyTo) implements Command {}
+
+    record Receipt() implements KryoSerializable {}
+
+    sealed interface Event extends Cbor {}
+
+    record Bought(int count) implements Event {}
+
+    record Stock(List<Size> sizes) implements KryoSerializable {}
+
+    enum Size { SMALL, LARGE }
+
+    @Test
+    void recordsAllClassesThatABehaviorLeadsTo() throws IOException {
+        release(check("", Shop.class));
+
+        assertEquals(
+                List.of("jackson Bought#1 33", "kryo Buy(ActorRef replyTo)", "kryo Receipt()", "kryo Size(LARGE, SMALL)", "kryo Stock(List<Size> sizes)"),
+                Files.readAllLines(file()).stream().skip(1).map(line -> line.replaceAll(getClass().getName() + ".| \\S+$", "")).toList());
+        Files.writeString(file(), "\uFEFF" + Files.readString(file()).replace("\n", "\r\n"));
+        check("", Shop.class).check();
+        assertThrows(IllegalArgumentException.class, check("", String.class)::check);
+    }
+
+    record Paid(int net, long fee, String note, Size size) {}
+
+    record PaidBadly(String net, int fee, OneSize size) {}
+
+    enum OneSize { SMALL }
+
+    @Removed("note")
+    @SchemaVersion(2)
+    record PaidNext(long net, @Formerly("fee") Long charge, Size size) {}
+
+    @SchemaVersion(value = 2, oldestReadable = 2)
+    record PaidLast(long net, Long charge, Size size) {}
+
+    @Test
+    void listsAllIncompatibilitiesOfKryoClasses() throws IOException {
+        release(withIds(Paid.class, Size.class));
+
+        assertRefused(withIds(PaidBadly.class, OneSize.class), "Line 2: The component net", "int, not long", "@Removed(\"note\")", "Line 3: ", "has no constant LARGE");
+        assertRefused(withIds(Paid.class), "ReleasedSchemasTest.Size is missing");
+        edit(") ", ") 0");
+        assertRefused(withIds(Paid.class, Size.class), "Line 2 cannot be checked");
+    }
+
+    @Test
+    void checksDeclaredVersionsAgainstEveryRelease() throws IOException {
+        release(withIds(Paid.class, Size.class));
+        release(withIds(PaidNext.class, Size.class));
+
+        assertRefused(withIds(Paid.class, Size.class), "Keep its @SchemaVersion");
+        assertRefused(withIds(PaidLast.class, Size.class), "Line 2: Version 1");
+        edit(Files.readAllLines(file()).get(1), "");
+        release(withIds(PaidLast.class, Size.class));
+    }
+
+    interface First {
+        record Deposited(int cents, String note) implements KryoSerializable {}
+    }
+
+    interface Faulty {
+        record Deposited(long cents, String reference, Instant at) implements KryoSerializable {}
+    }
+
+    interface Second {
+        record Deposited(long cents, @Formerly("note") String reference, Instant at) implements KryoSerializable {}
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // Old data has no time.
+    void theExampleOfTheGuideHasItsOutput() throws IOException {
+        String guide = Files.readString(Path.of("../../docs/guide/schema-evolution.md"));
+        release(withIds(First.Deposited.class));
+
+        String failure = String.valueOf(assertThrows(AssertionError.class, withIds(Faulty.Deposited.class)::check).getMessage())
+                .replace(Faulty.class.getName() + "$", "com.example.")
+                .replace(file().toString(), "src/test/resources/released-values.txt");
+        assertTrue(guide.contains(failure), failure);
+
+        Object read = new Second.Deposited(500, "rent", null);
+        release(withIds(First.Deposited.class).value("deposit", new First.Deposited(500, "rent")));
+        release(withIds(Second.Deposited.class).value("deposit", read));
+        assertTrue(guide.contains("`" + read + "`"));
+    }
+
+    interface Cbor {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+    @JsonSubTypes({@JsonSubTypes.Type(value = Card.class, name = "card"), @JsonSubTypes.Type(value = Split.class, name = "split")})
+    interface Payment {}
+
+    record Card(String number) implements Payment {}
+
+    record Split(List<Payment> parts) implements Payment {}
+
+    record Item(int count, Size size) {}
+
+    record Cart(String owner, Long tip, List<Item> items, List<String> tags, Map<String, Payment> paid) implements Cbor {}
+
+    record BadItem(int quantity, OneSize size) {}
+
+    record BadCart(Instant owner, long tip, List<BadItem> items, Set<String> tags, Map<String, Card> paid) implements Cbor {}
+
+    enum NextSize { SMALL, @JsonAlias("LARGE") BIG }
+
+    record NextItem(@JsonAlias("count") long quantity, NextSize size) {}
+
+    record Owner(@JsonValue String name) {}
+
+    @JsonIgnoreProperties("tags")
+    static final class NextCart implements Cbor {
+        @JsonProperty("owner")
+        Owner customer = new Owner("");
+
+        Optional<Long> tip = Optional.empty();
+        Collection<NextItem> items = List.of();
+        Map<String, Payment> paid = Map.of();
+        boolean isAdded;
+    }
+
+    public static final class Migration extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 2;
+        }
+
+        @Override
+        public String transformClassName(int from, String name) {
+            return BadCart.class.getName();
+        }
+
+        @Override
+        public JsonNode transform(int from, JsonNode json) {
+            return json;
+        }
+    }
+
+    private static String migrationFor(String className) {
+        return "pekko.serialization.jackson.migrations.\"" + className + "\" = \"" + Migration.class.getName() + "\"";
+    }
+
+    @Test
+    void aJacksonClassThatLosesDataNeedsAMigrationAndKeepsIt() throws IOException {
+        release(check("", Cart.class));
+        edit("$Cart#", "$BadCart#");
+
+        assertRefused(check("", BadCart.class),
+                "BadCart.owner is now java.time.Instant, not java.lang.String",
+                "BadCart.tip is now long",
+                "BadCart.items[].count no longer exists",
+                "BadCart.items[].size has no constant LARGE",
+                "BadCart.tags is no longer the same kind of collection",
+                "BadCart.paid[value](type=split) no longer exists");
+        release(check(migrationFor(BadCart.class.getName()), BadCart.class));
+        assertRefused(check("", BadCart.class), "Line 3: ", "Keep its JacksonMigration");
+    }
+
+    @Test
+    void aRenamedJacksonClassNeedsAMigration() throws IOException {
+        release(check("", Cart.class));
+        edit(Cart.class.getName(), "shop.Basket");
+
+        assertRefused(check("", BadCart.class), "shop.Basket no longer exists", "transformClassName");
+        release(check(migrationFor("shop.Basket"), BadCart.class));
+    }
+
+    @Test
+    void acceptsTheChangesThatJacksonReads() throws IOException {
+        release(check("", Cart.class));
+        edit("$Cart#", "$NextCart#");
+
+        release(check("", NextCart.class));
+
+        ObjectMapper mapper = JacksonObjectMapperProvider.get(World.ofSeed(1).boot(SimulationConfig.defaults()).system()).getOrCreate("jackson-json", Optional.empty());
+        Cart cart = new Cart("ann", 1L, List.of(new Item(2, Size.LARGE)), List.of("a"), Map.of("b", new Card("3")));
+        NextCart read = mapper.readValue(mapper.writeValueAsBytes(cart), NextCart.class);
+        assertEquals(
+                List.of(new Owner("ann"), Optional.of(1L), List.of(new NextItem(2, NextSize.BIG)), cart.paid, false),
+                List.of(read.customer, read.tip, read.items, read.paid, read.isAdded));
+    }
+}

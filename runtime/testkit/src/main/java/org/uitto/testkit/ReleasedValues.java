@@ -61,10 +61,11 @@ public final class ReleasedValues {
     /** Includes the migrations and modules of Jackson. These are resolved with the defaults, because they may append to those. */
     private static Config serialization() {
         ClassLoader loader = ReleasedValues.class.getClassLoader();
-        return ReplicatedTestKit.serialization().withFallback(ConfigFactory.parseResources(loader, "application.conf")
-                .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
-                .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
-                .withOnlyPath("pekko.serialization"));
+        return ReplicatedTestKit.serialization()
+                .withFallback(ConfigFactory.parseResources(loader, "application.conf")
+                        .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
+                        .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true))
+                        .withOnlyPath("pekko.serialization"));
     }
 
     /**
@@ -73,7 +74,8 @@ public final class ReleasedValues {
      * @param types behaviors, which stand for their commands, events and state; or any serialized classes and their interfaces
      */
     public ReleasedValues classesOf(Class<?>... types) {
-        return new ReleasedValues(file, values, Stream.concat(roots.stream(), Stream.of(types)).toList(), config);
+        return new ReleasedValues(
+                file, values, Stream.concat(roots.stream(), Stream.of(types)).toList(), config);
     }
 
     /**
@@ -100,8 +102,7 @@ public final class ReleasedValues {
      * test uses.
      */
     public ReleasedValues config(Config first) {
-        return new ReleasedValues(
-                file, values, roots, SimulationConfig.of(first.withFallback(serialization())));
+        return new ReleasedValues(file, values, roots, SimulationConfig.of(first.withFallback(serialization())));
     }
 
     /**
@@ -119,7 +120,8 @@ public final class ReleasedValues {
         List<String> problems = new ArrayList<>(schemas.problemsOf(stored.schemas));
         if (!problems.isEmpty()) {
             problems.add(0, "Today's classes cannot read all that is described in " + file + ":");
-            problems.add("Delete a line instead only if its version was never deployed, or if no stored data has it anymore.");
+            problems.add(
+                    "Delete a line instead only if its version was never deployed, or if no stored data has it anymore.");
         }
         stored.values.forEach((name, bytes) -> problem(codec, name, bytes)
                 .ifPresent(text -> problems.add("\"" + name + "\" of " + file + " " + text)));
@@ -128,7 +130,8 @@ public final class ReleasedValues {
         }
         List<String> missing = new ArrayList<>();
         if (!lines.isEmpty()) {
-            missing.add("no schema of " + lines.size() + " new or changed " + (lines.size() == 1 ? "class" : "classes"));
+            missing.add(
+                    "no schema of " + lines.size() + " new or changed " + (lines.size() == 1 ? "class" : "classes"));
         }
         values.forEach((name, value) -> {
             if (!stored.values.containsKey(name)) {
@@ -138,8 +141,9 @@ public final class ReleasedValues {
         });
         if (!lines.isEmpty()) {
             append(lines);
-            throw new AssertionError(file + " had " + String.join(", ", missing)
-                    + ", and was extended. Commit the file; from now on this check verifies that your classes can read such data.");
+            throw new AssertionError(
+                    file + " had " + String.join(", ", missing)
+                            + ", and was extended. Commit the file; from now on this check verifies that your classes can read such data.");
         }
     }
 
@@ -184,7 +188,9 @@ public final class ReleasedValues {
     private Contents stored() {
         List<String> lines;
         try {
-            lines = Files.exists(file) ? Files.readString(file).replaceFirst("^\uFEFF", "").lines().toList() : List.of();
+            lines = Files.exists(file)
+                    ? Files.readString(file).replaceFirst("^\uFEFF", "").lines().toList()
+                    : List.of();
         } catch (IOException e) {
             throw new UncheckedIOException(file + " can't be read as UTF-8", e);
         }
@@ -197,8 +203,9 @@ public final class ReleasedValues {
             } else if (separatorAt > 0 && !line.startsWith(COMMENT)) {
                 stored.values.put(line.substring(0, separatorAt), line.substring(separatorAt + SEPARATOR.length()));
             } else if (!line.isEmpty() && !line.startsWith(COMMENT)) {
-                throw new AssertionError(file + " has a line that is not NAME" + SEPARATOR + "BYTES: " + line + " (line " + (i + 1)
-                        + "). It is no schema either. To resolve a merge conflict, keep the lines of both sides.");
+                throw new AssertionError(
+                        file + " has a line that is not NAME" + SEPARATOR + "BYTES: " + line + " (line " + (i + 1)
+                                + "). It is no schema either. To resolve a merge conflict, keep the lines of both sides.");
             }
         }
         return stored;

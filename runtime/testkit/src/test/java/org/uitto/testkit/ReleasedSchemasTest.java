@@ -48,14 +48,17 @@ class ReleasedSchemasTest {
 
     private ReleasedValues check(String settings, Class<?> root) {
         return ReleasedValues.in(file())
-                .config(ConfigFactory.parseString("pekko.actor.serialization-bindings.\"" + Cbor.class.getName() + "\" = jackson-cbor\n" + settings))
+                .config(ConfigFactory.parseString("pekko.actor.serialization-bindings.\"" + Cbor.class.getName()
+                        + "\" = jackson-cbor\n" + settings))
                 .classesOf(root);
     }
 
     private ReleasedValues withIds(Class<?>... types) {
-        return check(IntStream.range(0, types.length)
-                .mapToObj(i -> "uitto.kryo.registrations.\"" + types[i].getName() + "\" = " + (3000 + i))
-                .collect(Collectors.joining("\n")), types[0]);
+        return check(
+                IntStream.range(0, types.length)
+                        .mapToObj(i -> "uitto.kryo.registrations.\"" + types[i].getName() + "\" = " + (3000 + i))
+                        .collect(Collectors.joining("\n")),
+                types[0]);
     }
 
     private static void release(ReleasedValues values) {
@@ -67,7 +70,10 @@ class ReleasedSchemasTest {
     private void assertRefused(ReleasedValues values, String... parts) throws IOException {
         String before = Files.readString(file());
         String message = "" + assertThrows(AssertionError.class, values::check);
-        assertEquals(List.of(), Stream.of(parts).filter(part -> !message.contains(part)).toList(), message);
+        assertEquals(
+                List.of(),
+                Stream.of(parts).filter(part -> !message.contains(part)).toList(),
+                message);
         assertEquals(before, Files.readString(file()));
     }
 
@@ -89,15 +95,26 @@ class ReleasedSchemasTest {
 
     record Stock(List<Size> sizes) implements KryoSerializable {}
 
-    enum Size { SMALL, LARGE }
+    enum Size {
+        SMALL,
+        LARGE
+    }
 
     @Test
     void recordsAllClassesThatABehaviorLeadsTo() throws IOException {
         release(check("", Shop.class));
 
         assertEquals(
-                List.of("jackson Bought#1 33", "kryo Buy(ActorRef replyTo)", "kryo Receipt()", "kryo Size(LARGE, SMALL)", "kryo Stock(List<Size> sizes)"),
-                Files.readAllLines(file()).stream().skip(1).map(line -> line.replaceAll(getClass().getName() + ".| \\S+$", "")).toList());
+                List.of(
+                        "jackson Bought#1 33",
+                        "kryo Buy(ActorRef replyTo)",
+                        "kryo Receipt()",
+                        "kryo Size(LARGE, SMALL)",
+                        "kryo Stock(List<Size> sizes)"),
+                Files.readAllLines(file()).stream()
+                        .skip(1)
+                        .map(line -> line.replaceAll(getClass().getName() + ".| \\S+$", ""))
+                        .toList());
         Files.writeString(file(), "\uFEFF" + Files.readString(file()).replace("\n", "\r\n"));
         check("", Shop.class).check();
         assertThrows(IllegalArgumentException.class, check("", String.class)::check);
@@ -107,7 +124,9 @@ class ReleasedSchemasTest {
 
     record PaidBadly(String net, int fee, OneSize size) {}
 
-    enum OneSize { SMALL }
+    enum OneSize {
+        SMALL
+    }
 
     @Removed("note")
     @SchemaVersion(2)
@@ -120,7 +139,13 @@ class ReleasedSchemasTest {
     void listsAllIncompatibilitiesOfKryoClasses() throws IOException {
         release(withIds(Paid.class, Size.class));
 
-        assertRefused(withIds(PaidBadly.class, OneSize.class), "Line 2: The component net", "int, not long", "@Removed(\"note\")", "Line 3: ", "has no constant LARGE");
+        assertRefused(
+                withIds(PaidBadly.class, OneSize.class),
+                "Line 2: The component net",
+                "int, not long",
+                "@Removed(\"note\")",
+                "Line 3: ",
+                "has no constant LARGE");
         assertRefused(withIds(Paid.class), "ReleasedSchemasTest.Size is missing");
         edit(") ", ") 0");
         assertRefused(withIds(Paid.class, Size.class), "Line 2 cannot be checked");
@@ -155,7 +180,8 @@ class ReleasedSchemasTest {
         String guide = Files.readString(Path.of("../../docs/guide/schema-evolution.md"));
         release(withIds(First.Deposited.class));
 
-        String failure = String.valueOf(assertThrows(AssertionError.class, withIds(Faulty.Deposited.class)::check).getMessage())
+        String failure = String.valueOf(assertThrows(AssertionError.class, withIds(Faulty.Deposited.class)::check)
+                        .getMessage())
                 .replace(Faulty.class.getName() + "$", "com.example.")
                 .replace(file().toString(), "src/test/resources/released-values.txt");
         assertTrue(guide.contains(failure), failure);
@@ -169,7 +195,10 @@ class ReleasedSchemasTest {
     interface Cbor {}
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-    @JsonSubTypes({@JsonSubTypes.Type(value = Card.class, name = "card"), @JsonSubTypes.Type(value = Split.class, name = "split")})
+    @JsonSubTypes({
+        @JsonSubTypes.Type(value = Card.class, name = "card"),
+        @JsonSubTypes.Type(value = Split.class, name = "split")
+    })
     interface Payment {}
 
     record Card(String number) implements Payment {}
@@ -178,13 +207,19 @@ class ReleasedSchemasTest {
 
     record Item(int count, Size size) {}
 
-    record Cart(String owner, Long tip, List<Item> items, List<String> tags, Map<String, Payment> paid) implements Cbor {}
+    record Cart(String owner, Long tip, List<Item> items, List<String> tags, Map<String, Payment> paid)
+            implements Cbor {}
 
     record BadItem(int quantity, OneSize size) {}
 
-    record BadCart(Instant owner, long tip, List<BadItem> items, Set<String> tags, Map<String, Card> paid) implements Cbor {}
+    record BadCart(Instant owner, long tip, List<BadItem> items, Set<String> tags, Map<String, Card> paid)
+            implements Cbor {}
 
-    enum NextSize { SMALL, @JsonAlias("LARGE") BIG }
+    enum NextSize {
+        SMALL,
+        @JsonAlias("LARGE")
+        BIG
+    }
 
     record NextItem(@JsonAlias("count") long quantity, NextSize size) {}
 
@@ -227,7 +262,8 @@ class ReleasedSchemasTest {
         release(check("", Cart.class));
         edit("$Cart#", "$BadCart#");
 
-        assertRefused(check("", BadCart.class),
+        assertRefused(
+                check("", BadCart.class),
                 "BadCart.owner is now java.time.Instant, not java.lang.String",
                 "BadCart.tip is now long",
                 "BadCart.items[].count no longer exists",
@@ -254,7 +290,9 @@ class ReleasedSchemasTest {
 
         release(check("", NextCart.class));
 
-        ObjectMapper mapper = JacksonObjectMapperProvider.get(World.ofSeed(1).boot(SimulationConfig.defaults()).system()).getOrCreate("jackson-json", Optional.empty());
+        ObjectMapper mapper = JacksonObjectMapperProvider.get(
+                        World.ofSeed(1).boot(SimulationConfig.defaults()).system())
+                .getOrCreate("jackson-json", Optional.empty());
         Cart cart = new Cart("ann", 1L, List.of(new Item(2, Size.LARGE)), List.of("a"), Map.of("b", new Card("3")));
         NextCart read = mapper.readValue(mapper.writeValueAsBytes(cart), NextCart.class);
         assertEquals(

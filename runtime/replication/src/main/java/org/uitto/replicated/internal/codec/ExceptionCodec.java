@@ -109,7 +109,7 @@ final class ExceptionCodec {
         for (FieldModel field : fields) {
             Output value = new Output(64, -1);
             writeValue(value, field.type(), field.read(owner), depth);
-            output.writeString(field.name());
+            output.writeString(storedNameOf(field.field()));
             output.writeVarInt(value.position(), true);
             output.writeBytes(value.toBytes());
         }
@@ -121,7 +121,11 @@ final class ExceptionCodec {
             output.writeByte(NULL);
         } else if (declared.isEnum() && !isKnownEverywhere(declared)) {
             output.writeByte(CONSTANT);
-            output.writeString(((Enum<?>) value).name());
+            output.writeString(ClassModel.of(declared).constants().stream()
+                    .filter(each -> each.name().equals(((Enum<?>) value).name()))
+                    .map(each -> storedNameOf(each.field()))
+                    .findFirst()
+                    .orElseThrow());
         } else if (declared.isRecord() && !isKnownEverywhere(declared) && depth < MAX_DEPTH) {
             output.writeByte(RECORD);
             writeFields(output, ClassModel.of(declared).fields(), value, depth + 1);
@@ -186,9 +190,19 @@ final class ExceptionCodec {
     }
 
     private static Stream<String> namesOf(Field field) {
+        return Stream.concat(Stream.of(storedNameOf(field)), formerNamesOf(field));
+    }
+
+    /** Marks a field or constant that reuses the former name of another, because no schema tells the two apart. */
+    private static String storedNameOf(Field field) {
+        boolean isReused = Stream.of(field.getDeclaringClass().getDeclaredFields())
+                .anyMatch(other -> !other.equals(field) && formerNamesOf(other).anyMatch(field.getName()::equals));
+        return field.getName() + (isReused ? "'" : "");
+    }
+
+    private static Stream<String> formerNamesOf(Field field) {
         Formerly formerly = field.getAnnotation(Formerly.class);
-        return Stream.concat(
-                Stream.of(field.getName()), formerly == null ? Stream.empty() : Stream.of(formerly.value()));
+        return formerly == null ? Stream.empty() : Stream.of(formerly.value());
     }
 
     private static Map<String, Input> readFields(Input input) {
@@ -221,7 +235,9 @@ final class ExceptionCodec {
             List<@Nullable Object> arguments = new ArrayList<>();
             for (RecordComponent component : declared.getRecordComponents()) {
                 arguments.add(readValue(
-                        Objects.requireNonNull(values.get(component.getName())), component.getType(), depth + 1));
+                        Objects.requireNonNull(valueOf(declared.getDeclaredField(component.getName()), values)),
+                        component.getType(),
+                        depth + 1));
             }
             return ValueBuilder.canonicalConstructorOf(declared).newInstance(arguments.toArray());
         }

@@ -78,7 +78,8 @@ class ErrorRepliesTest {
 
     enum Cause {
         @Formerly("LIMIT")
-        QUOTA
+        QUOTA,
+        LIMIT
     }
 
     /** The next version of {@link Earlier}. */
@@ -86,7 +87,8 @@ class ErrorRepliesTest {
         @Formerly("cents")
         long price;
 
-        Cause reason = Cause.QUOTA;
+        long cents = 7;
+        Cause reason = Cause.LIMIT;
     }
 
     @AfterAll
@@ -155,6 +157,8 @@ class ErrorRepliesTest {
                 Renamed.class, read(bytes.replaceFirst("Earlier", "Renamed").getBytes(StandardCharsets.ISO_8859_1)));
 
         assertEquals(List.of(5L, Cause.QUOTA), List.of(copy.price, copy.reason));
+        Renamed current = assertInstanceOf(Renamed.class, read(write(new Renamed())));
+        assertEquals(List.of(0L, 7L, Cause.LIMIT), List.of(current.price, current.cents, current.reason));
     }
 
     @Test

@@ -16,13 +16,15 @@ import org.uitto.kryo.internal.schema.FieldConversion;
 record JacksonObject(Object value) {
     /** Calls a method; empty if it returns null. */
     Optional<JacksonObject> find(String name, @Nullable Object... arguments) {
-        Object[] plain = Stream.of(arguments).map(each -> each instanceof JacksonObject object ? object.value : each).toArray();
+        Object[] plain = Stream.of(arguments)
+                .map(each -> each instanceof JacksonObject object ? object.value : each)
+                .toArray();
         Method method = Stream.<Class<?>>iterate(value.getClass(), Objects::nonNull, Class::getSuperclass)
                 .flatMap(type -> Stream.of(type.getMethods()))
                 .filter(each -> each.getName().equals(name) && isApplicable(each, plain))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "This version of Jackson is not supported: " + value.getClass().getName() + " lacks " + name));
+                .orElseThrow(() -> new IllegalStateException("This version of Jackson is not supported: "
+                        + value.getClass().getName() + " lacks " + name));
         return Optional.ofNullable(Reflection.call(method, value, plain)).map(JacksonObject::new);
     }
 
@@ -30,7 +32,9 @@ record JacksonObject(Object value) {
         Class<?>[] types = method.getParameterTypes();
         return Modifier.isPublic(method.getDeclaringClass().getModifiers())
                 && types.length == arguments.length
-                && IntStream.range(0, types.length).allMatch(i -> arguments[i] == null || FieldConversion.wrapperOf(types[i]).isInstance(arguments[i]));
+                && IntStream.range(0, types.length)
+                        .allMatch(i -> arguments[i] == null
+                                || FieldConversion.wrapperOf(types[i]).isInstance(arguments[i]));
     }
 
     JacksonObject get(String name, @Nullable Object... arguments) {
@@ -43,7 +47,10 @@ record JacksonObject(Object value) {
 
     /** Calls a method that returns a collection or null. */
     List<JacksonObject> list(String name, Object... arguments) {
-        return find(name, arguments).stream().flatMap(all -> ((Collection<?>) all.value).stream()).map(JacksonObject::new).toList();
+        return find(name, arguments).stream()
+                .flatMap(all -> ((Collection<?>) all.value).stream())
+                .map(JacksonObject::new)
+                .toList();
     }
 
     @Override

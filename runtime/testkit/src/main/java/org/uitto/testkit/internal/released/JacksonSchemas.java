@@ -6,8 +6,6 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.NotSerializableException;
 import java.util.List;
-import scala.collection.immutable.List$;
-import scala.reflect.ClassTag$;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +13,8 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.uitto.kryo.internal.jackson.JacksonMapper;
+import scala.collection.immutable.List$;
+import scala.reflect.ClassTag$;
 
 /** Writes and checks the lines {@code jackson CLASS#VERSION SERIALIZER-ID STRUCTURE}, by the rules of Pekko's Jackson serializers. */
 record JacksonSchemas(ExtendedActorSystem system) {
@@ -22,9 +22,12 @@ record JacksonSchemas(ExtendedActorSystem system) {
 
     /** Returns the line of a class; empty unless it is bound to Jackson. */
     Optional<String> lineOf(Class<?> type) {
-        return mapperOf(type).map(mapper -> "jackson " + type.getName() + "#" + versionOf(migrationOf(mapper, type.getName()), "currentVersion")
-                + " " + mapper.serializer().identifier() + " "
-                + ConfigValueFactory.fromAnyRef(new JacksonStructure(mapper).describe(type)).render(ConfigRenderOptions.concise()));
+        return mapperOf(type)
+                .map(mapper -> "jackson " + type.getName() + "#"
+                        + versionOf(migrationOf(mapper, type.getName()), "currentVersion")
+                        + " " + mapper.serializer().identifier() + " "
+                        + ConfigValueFactory.fromAnyRef(new JacksonStructure(mapper).describe(type))
+                                .render(ConfigRenderOptions.concise()));
     }
 
     private Optional<JacksonMapper> mapperOf(Class<?> type) {
@@ -39,30 +42,46 @@ record JacksonSchemas(ExtendedActorSystem system) {
     Optional<String> problemOf(Matcher line) {
         String stored = line.group(1);
         int version = Integer.parseInt(line.group(2));
-        scala.Option<Serializer> serializer = SerializationExtension.get(system).serializerByIdentity().get(Integer.valueOf(line.group(3)));
-        JacksonMapper mapper = serializer.isEmpty() ? null : JacksonMapper.of(serializer.get()).orElse(null);
+        scala.Option<Serializer> serializer =
+                SerializationExtension.get(system).serializerByIdentity().get(Integer.valueOf(line.group(3)));
+        JacksonMapper mapper =
+                serializer.isEmpty() ? null : JacksonMapper.of(serializer.get()).orElse(null);
         if (mapper == null) {
-            return Optional.of(stored + " was written by the Jackson serializer with the id " + line.group(3) + ". Restore it in pekko.actor.serializers.");
+            return Optional.of(stored + " was written by the Jackson serializer with the id " + line.group(3)
+                    + ". Restore it in pekko.actor.serializers.");
         }
         Optional<JacksonObject> migration = migrationOf(mapper, stored);
         if (version > versionOf(migration, "supportedForwardVersion")) {
-            return Optional.of(stored + " was released with version " + version + ". Keep its JacksonMigration, with at least that currentVersion.");
+            return Optional.of(stored + " was released with version " + version
+                    + ". Keep its JacksonMigration, with at least that currentVersion.");
         }
         boolean isMigrated = version != versionOf(migration, "currentVersion");
-        String name = isMigrated ? migration.orElseThrow().get("transformClassName", version, stored).toString() : stored;
+        String name = isMigrated
+                ? migration
+                        .orElseThrow()
+                        .get("transformClassName", version, stored)
+                        .toString()
+                : stored;
         Class<?> type = load(name).orElse(null);
         String migrate = "let a JacksonMigration for " + stored + " with a currentVersion above " + version;
         if (type == null) {
-            return Optional.of(name + " no longer exists. Put it back, or " + migrate + " return its new name from transformClassName.");
-        } else if (mapperOf(type).isEmpty() && mapper.settings(system).getStringList("allowed-class-prefix").stream().noneMatch(name::startsWith)) {
-            return Optional.of(name + " is no longer bound to Jackson, which therefore refuses it. List it in pekko.serialization.jackson.allowed-class-prefix.");
+            return Optional.of(name + " no longer exists. Put it back, or " + migrate
+                    + " return its new name from transformClassName.");
+        } else if (mapperOf(type).isEmpty()
+                && mapper.settings(system).getStringList("allowed-class-prefix").stream()
+                        .noneMatch(name::startsWith)) {
+            return Optional.of(
+                    name
+                            + " is no longer bound to Jackson, which therefore refuses it. List it in pekko.serialization.jackson.allowed-class-prefix.");
         }
-        Object structure = ConfigFactory.parseString("structure = " + line.group(4)).getAnyRef("structure");
+        Object structure =
+                ConfigFactory.parseString("structure = " + line.group(4)).getAnyRef("structure");
         List<String> differences = isMigrated ? List.of() : new JacksonStructure(mapper).differences(structure, type);
         return differences.isEmpty()
                 ? Optional.empty()
                 : Optional.of(String.join("; ", differences.stream().distinct().toList())
-                        + ". Declare an old name with @JsonAlias, and a removed property with @JsonIgnoreProperties; or " + migrate + " convert the data.");
+                        + ". Declare an old name with @JsonAlias, and a removed property with @JsonIgnoreProperties; or "
+                        + migrate + " convert the data.");
     }
 
     private static int versionOf(Optional<JacksonObject> migration, String method) {
@@ -75,10 +94,13 @@ record JacksonSchemas(ExtendedActorSystem system) {
         return settings.getObject("migrations").unwrapped().entrySet().stream()
                 .filter(entry -> entry.getKey().equals(className)
                         || (!settings.getBoolean("type-in-manifest")
-                                && load(entry.getKey()).flatMap(base -> load(className).filter(base::isAssignableFrom)).isPresent()))
+                                && load(entry.getKey())
+                                        .flatMap(base -> load(className).filter(base::isAssignableFrom))
+                                        .isPresent()))
                 .findFirst()
                 .map(entry -> new JacksonObject(system.dynamicAccess()
-                        .createInstanceFor(entry.getValue().toString(), List$.MODULE$.empty(), ClassTag$.MODULE$.AnyRef())
+                        .createInstanceFor(
+                                entry.getValue().toString(), List$.MODULE$.empty(), ClassTag$.MODULE$.AnyRef())
                         .get()));
     }
 

@@ -22,7 +22,8 @@ final class JacksonStructure {
     private static final String RECURSIVE = "(recursive)";
     private static final String ELEMENT = "[]";
     private static final String SET_ELEMENT = "[set]";
-    private static final List<Class<?>> PRIMITIVES = List.of(boolean.class, char.class, byte.class, short.class, int.class, long.class, float.class, double.class);
+    private static final List<Class<?>> PRIMITIVES = List.of(
+            boolean.class, char.class, byte.class, short.class, int.class, long.class, float.class, double.class);
 
     private final JacksonObject mapper;
     private final JacksonObject config;
@@ -56,7 +57,11 @@ final class JacksonStructure {
 
     private Object describe(Declared type, Set<Declared> enclosing) {
         if (type.raw().isEnum()) {
-            return Stream.of(type.raw().getEnumConstants()).map(constant -> mapper.get("convertValue", constant, Object.class).value()).sorted(Comparator.comparing(Object::toString)).toList();
+            return Stream.of(type.raw().getEnumConstants())
+                    .map(constant ->
+                            mapper.get("convertValue", constant, Object.class).value())
+                    .sorted(Comparator.comparing(Object::toString))
+                    .toList();
         } else if (isScalar(type)) {
             return type.raw().getTypeName();
         } else if (!enclosing.add(type)) {
@@ -70,7 +75,9 @@ final class JacksonStructure {
 
     private void compare(Object stored, Declared type, String path, List<String> found) {
         if (stored instanceof List<?> constants && type.raw().isEnum()) {
-            constants.stream().filter(each -> !isConstant(each, type)).forEach(each -> found.add(path + " has no constant " + each));
+            constants.stream()
+                    .filter(each -> !isConstant(each, type))
+                    .forEach(each -> found.add(path + " has no constant " + each));
         } else if (stored instanceof Map<?, ?> parts && !isScalar(type)) {
             Map<String, Declared> present = partsOf(type, true);
             new TreeMap<Object, Object>(parts).forEach((key, part) -> {
@@ -100,16 +107,20 @@ final class JacksonStructure {
     /** Returns whether a class holds all values of the one named {@code stored}. Jackson reads null as 0, so no primitive holds a wrapper. */
     private static boolean holds(Class<?> type, Object stored) {
         Class<?> to = FieldConversion.wrapperOf(type);
-        return type.getTypeName().equals(stored) || PRIMITIVES.stream().anyMatch(primitive -> {
-            Class<?> from = FieldConversion.wrapperOf(primitive);
-            return (primitive.getName().equals(stored) || (from.getName().equals(stored) && !type.isPrimitive()))
-                    && (from == to || FieldConversion.widens(from, to));
-        });
+        return type.getTypeName().equals(stored)
+                || PRIMITIVES.stream().anyMatch(primitive -> {
+                    Class<?> from = FieldConversion.wrapperOf(primitive);
+                    return (primitive.getName().equals(stored)
+                                    || (from.getName().equals(stored) && !type.isPrimitive()))
+                            && (from == to || FieldConversion.widens(from, to));
+                });
     }
 
     private static boolean isScalar(Declared type) {
         Class<?> raw = type.raw();
-        return raw.isEnum() || raw == byte[].class || raw == char[].class
+        return raw.isEnum()
+                || raw == byte[].class
+                || raw == char[].class
                 || (!type.javaType.is("isContainerType") && !raw.isRecord() && ClassPathIndex.isLibraryClass(raw));
     }
 
@@ -121,7 +132,9 @@ final class JacksonStructure {
         }
         return isScalar(type) || javaType.is("isContainerType")
                 ? type
-                : mapper.get("getSerializationConfig").get("introspect", javaType).find("findJsonValueAccessor")
+                : mapper.get("getSerializationConfig")
+                        .get("introspect", javaType)
+                        .find("findJsonValueAccessor")
                         .map(accessor -> declared(accessor.get("getType")))
                         .orElse(type);
     }
@@ -132,12 +145,14 @@ final class JacksonStructure {
             Declared content = declared(type.javaType.get("getContentType"));
             if (type.javaType.is("isMapLikeType")) {
                 return Map.of("[key]", declared(type.javaType.get("getKeyType")), "[value]", content);
-            } else if (Set.class.isAssignableFrom(type.raw()) || scala.collection.Set.class.isAssignableFrom(type.raw())) {
+            } else if (Set.class.isAssignableFrom(type.raw())
+                    || scala.collection.Set.class.isAssignableFrom(type.raw())) {
                 return Map.of(SET_ELEMENT, content);
             }
             return isReading ? Map.of(ELEMENT, content, SET_ELEMENT, content) : Map.of(ELEMENT, content);
         }
-        return mapper.get("getSerializerProviderInstance").find("findTypeSerializer", type.javaType)
+        return mapper.get("getSerializerProviderInstance")
+                .find("findTypeSerializer", type.javaType)
                 .filter(serializer -> !type.isExact)
                 .map(serializer -> subtypesOf(type.raw(), serializer))
                 .orElseGet(() -> propertiesOf(type, isReading));
@@ -145,15 +160,20 @@ final class JacksonStructure {
 
     private Map<String, Declared> subtypesOf(Class<?> base, JacksonObject typeSerializer) {
         Map<String, Declared> subtypes = new HashMap<>();
-        String property = typeSerializer.find("getPropertyName").map(name -> name + "=").orElse("");
-        Stream.concat(Stream.of(base), StoredClasses.subtypesOf(base).stream()).filter(StoredClasses::isConcrete).forEach(subtype -> {
-            String id = typeSerializer.find("getTypeIdResolver")
-                    .filter(resolver -> ClassPathIndex.isLibraryClass(resolver.value().getClass())) // Others may need a value.
-                    .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
-                    .map(JacksonObject::toString)
-                    .orElse(subtype.getSimpleName());
-            subtypes.put("(" + property + id + ")", new Declared(mapper.get("constructType", subtype), true));
-        });
+        String property =
+                typeSerializer.find("getPropertyName").map(name -> name + "=").orElse("");
+        Stream.concat(Stream.of(base), StoredClasses.subtypesOf(base).stream())
+                .filter(StoredClasses::isConcrete)
+                .forEach(subtype -> {
+                    String id = typeSerializer
+                            .find("getTypeIdResolver")
+                            .filter(resolver -> ClassPathIndex.isLibraryClass(
+                                    resolver.value().getClass())) // Others may need a value.
+                            .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
+                            .map(JacksonObject::toString)
+                            .orElse(subtype.getSimpleName());
+                    subtypes.put("(" + property + id + ")", new Declared(mapper.get("constructType", subtype), true));
+                });
         return subtypes;
     }
 
@@ -164,7 +184,8 @@ final class JacksonStructure {
                 Declared declared = declared(property.get("getPrimaryType"));
                 properties.put(property.get("getName").toString(), declared);
                 if (isReading) {
-                    config.get("getAnnotationIntrospector").list("findPropertyAliases", property.get("getPrimaryMember"))
+                    config.get("getAnnotationIntrospector")
+                            .list("findPropertyAliases", property.get("getPrimaryMember"))
                             .forEach(alias -> properties.putIfAbsent(alias.toString(), declared));
                 }
             }
@@ -175,7 +196,8 @@ final class JacksonStructure {
 
     /** Returns the names in {@code @JsonIgnoreProperties}. */
     private List<String> ignoredNamesOf(Declared type) {
-        JacksonObject annotations = config.get("introspectClassAnnotations", type.javaType).get("getClassInfo");
+        JacksonObject annotations =
+                config.get("introspectClassAnnotations", type.javaType).get("getClassInfo");
         return config.find("getDefaultPropertyIgnorals", type.raw(), annotations).stream()
                 .flatMap(ignorals -> ignorals.list("findIgnoredForDeserialization").stream())
                 .map(JacksonObject::toString)

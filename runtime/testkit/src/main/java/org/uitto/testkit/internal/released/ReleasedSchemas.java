@@ -42,7 +42,8 @@ public final class ReleasedSchemas {
     }
 
     public static boolean isSchema(String line) {
-        return KRYO_LINE.matcher(line).matches() || JacksonSchemas.LINE.matcher(line).matches();
+        return KRYO_LINE.matcher(line).matches()
+                || JacksonSchemas.LINE.matcher(line).matches();
     }
 
     /** Returns the sorted lines of the classes that {@code roots} lead to, without those that {@code recorded} has. */
@@ -50,12 +51,14 @@ public final class ReleasedSchemas {
         Set<String> lines = new TreeSet<>();
         for (Class<?> root : roots) {
             List<String> found = StoredClasses.of(root, type -> schemaOf(type).isPresent()).stream()
-                    .flatMap(type -> Stream.concat(schemaOf(type).map(schema -> lineOf(type, schema)).stream(), jackson.lineOf(type).stream()))
+                    .flatMap(type -> Stream.concat(
+                            schemaOf(type).map(schema -> lineOf(type, schema)).stream(), jackson.lineOf(type).stream()))
                     .toList();
             if (found.isEmpty()) {
-                throw new IllegalArgumentException(root.getName() + " leads to no class that Kryo or Jackson serializes field by field."
-                        + " Pass a behavior, or its commands, events and state. Pass bindings that are not in application.conf to config(...),"
-                        + " and check the classes of other serializers with value(...).");
+                throw new IllegalArgumentException(
+                        root.getName() + " leads to no class that Kryo or Jackson serializes field by field."
+                                + " Pass a behavior, or its commands, events and state. Pass bindings that are not in application.conf to config(...),"
+                                + " and check the classes of other serializers with value(...).");
             }
             lines.addAll(found);
         }
@@ -75,12 +78,14 @@ public final class ReleasedSchemas {
     }
 
     private String lineOf(Class<?> type, ClassSchema schema) {
-        List<String> parts = new ArrayList<>(ConstantNames.in(schema).formerNames().keySet());
+        List<String> parts =
+                new ArrayList<>(ConstantNames.in(schema).formerNames().keySet());
         schema.parts().forEach(field -> parts.add(field.describe(codec.registrations()) + " " + field.name()));
         Output output = new Output(256, -1);
         schema.write(output);
         return "kryo " + KryoCodec.firstNameOf(type) + "(" + String.join(", ", parts)
-                + (schema.version() == 1 ? "" : "; version " + schema.version()) + ") " + HexFormat.of().formatHex(output.toBytes());
+                + (schema.version() == 1 ? "" : "; version " + schema.version()) + ") "
+                + HexFormat.of().formatHex(output.toBytes());
     }
 
     /** Returns all incompatibilities of the present classes with {@code lines}, which are given by their numbers. */
@@ -92,7 +97,10 @@ public final class ReleasedSchemas {
             Matcher other = JacksonSchemas.LINE.matcher(line);
             try {
                 if (kryo.matches()) {
-                    ofKryo.add(new KryoLine(number, kryo.group(1), ClassSchema.read(new Input(HexFormat.of().parseHex(kryo.group(2))))));
+                    ofKryo.add(new KryoLine(
+                            number,
+                            kryo.group(1),
+                            ClassSchema.read(new Input(HexFormat.of().parseHex(kryo.group(2))))));
                 } else if (other.matches()) {
                     jackson.problemOf(other).ifPresent(text -> problems.add("Line " + number + ": " + text));
                 }
@@ -100,14 +108,19 @@ public final class ReleasedSchemas {
                 problems.add("Line " + number + " cannot be checked. If it was edited, restore it: " + e.getMessage());
             }
         });
-        for (Incompatibility found : codec.incompatibilities(ofKryo.stream().map(KryoLine::schema).toList())) {
-            problems.add(describe(found, ofKryo.stream().filter(line -> line.schema.id() == found.classId()).toList()));
+        for (Incompatibility found :
+                codec.incompatibilities(ofKryo.stream().map(KryoLine::schema).toList())) {
+            problems.add(describe(
+                    found,
+                    ofKryo.stream()
+                            .filter(line -> line.schema.id() == found.classId())
+                            .toList()));
         }
         for (KryoLine line : ofKryo) {
             ClassSchema own = codec.describe(line.schema.id());
             if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
-                problems.add("Line " + line.number + ": " + line.name + " was released with version " + line.schema.version()
-                        + ". Keep its @SchemaVersion, with at least that value.");
+                problems.add("Line " + line.number + ": " + line.name + " was released with version "
+                        + line.schema.version() + ". Keep its @SchemaVersion, with at least that value.");
             }
         }
         return problems;
@@ -116,10 +129,14 @@ public final class ReleasedSchemas {
     /** Adds the lines that cause an incompatibility, and the name of an unknown class, of which a node has only the hash. */
     private String describe(Incompatibility found, List<KryoLine> versions) {
         List<KryoLine> causes = versions.stream()
-                .filter(line -> codec.incompatibilities(List.of(line.schema)).stream().anyMatch(alone -> alone.text().equals(found.text())))
+                .filter(line -> codec.incompatibilities(List.of(line.schema)).stream()
+                        .anyMatch(alone -> alone.text().equals(found.text())))
                 .toList();
         String name = versions.get(0).name;
-        return (causes.isEmpty() ? versions : causes).stream().map(line -> "" + line.number).collect(Collectors.joining(", ", "Line ", ": "))
-                + (codec.knows(found.classId()) ? found.text() : name + " is missing. " + found.text().replace("its.old.Name", name));
+        return (causes.isEmpty() ? versions : causes)
+                        .stream().map(line -> "" + line.number).collect(Collectors.joining(", ", "Line ", ": "))
+                + (codec.knows(found.classId())
+                        ? found.text()
+                        : name + " is missing. " + found.text().replace("its.old.Name", name));
     }
 }

@@ -18,12 +18,16 @@ final class StoredClasses {
 
     /** @param hasKryoSchema whether the classes of a class's fields have schemas of their own; otherwise only those of its replies do */
     static List<Class<?>> of(Class<?> root, Predicate<Class<?>> hasKryoSchema) {
-        return ClassModel.reachable(List.of(root), type -> next(type, hasKryoSchema)).stream().filter(StoredClasses::isConcrete).toList();
+        return ClassModel.reachable(List.of(root), type -> next(type, hasKryoSchema)).stream()
+                .filter(StoredClasses::isConcrete)
+                .toList();
     }
 
     private static Stream<Class<?>> next(Class<?> type, Predicate<Class<?>> hasKryoSchema) {
         if (ReplicatedBehavior.class.isAssignableFrom(type)) {
-            return Stream.of(DeclaredType.argumentsOf(type, ReplicatedBehavior.class)).map(DeclaredType::of).flatMap(DeclaredType::classesWithBounds);
+            return Stream.of(DeclaredType.argumentsOf(type, ReplicatedBehavior.class))
+                    .map(DeclaredType::of)
+                    .flatMap(DeclaredType::classesWithBounds);
         } else if (type.isEnum() || (ClassPathIndex.isLibraryClass(type) && !isOfApplication(type))) {
             return Stream.empty();
         }
@@ -48,12 +52,15 @@ final class StoredClasses {
                     .flatMap(permitted -> Stream.concat(Stream.of(permitted), subtypesOf(permitted).stream()))
                     .toList();
         }
-        return Modifier.isFinal(type.getModifiers()) ? List.of() : ClassPathIndex.subtypesOf(type, type.getClassLoader());
+        return Modifier.isFinal(type.getModifiers())
+                ? List.of()
+                : ClassPathIndex.subtypesOf(type, type.getClassLoader());
     }
 
     /** Returns whether values can have exactly this class, under a name that does not change by chance. */
     static boolean isConcrete(Class<?> type) {
-        return !type.isAnonymousClass() && !type.isLocalClass()
+        return !type.isAnonymousClass()
+                && !type.isLocalClass()
                 && (type.isEnum() || ScalaClasses.hasConstants(type) || !Modifier.isAbstract(type.getModifiers()));
     }
 }

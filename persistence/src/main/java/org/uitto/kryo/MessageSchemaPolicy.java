@@ -37,7 +37,9 @@ final class MessageSchemaPolicy {
      * {@code StatusReply} or an actor selection. An application's value may thus be stored, and always needs its schemas.
      */
     boolean includesSchemasInArray(RegisteredType type, ClassShapes schemas) {
-        return includesSchemas || KeptRecord.class.isAssignableFrom(type.type()) || schemas.all().stream().anyMatch(schema -> schema.id() >= RegisteredType.FIRST_USER_ID);
+        return includesSchemas
+                || KeptRecord.class.isAssignableFrom(type.type())
+                || schemas.all().stream().anyMatch(schema -> schema.id() >= RegisteredType.FIRST_USER_ID);
     }
 
     /** Records that all nodes can read schemas from now on. */

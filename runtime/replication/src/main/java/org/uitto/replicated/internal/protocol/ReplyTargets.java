@@ -1,9 +1,7 @@
 package org.uitto.replicated.internal.protocol;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +12,8 @@ import org.apache.pekko.actor.typed.internal.adapter.ActorRefAdapter;
 import org.apache.pekko.pattern.PromiseActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.AskHome;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.PrivateAccess;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.effect.KeyedCommand;
@@ -117,16 +117,9 @@ public final class ReplyTargets {
     }
 
     private static Optional<Accessor> fieldOf(Class<?> type) {
-        List<Field> found = new ArrayList<>();
-        for (Class<?> declaring = type; declaring != null; declaring = declaring.getSuperclass()) {
-            for (Field field : declaring.getDeclaredFields()) {
-                if (!Modifier.isStatic(field.getModifiers()) && ActorRef.class.isAssignableFrom(field.getType())) {
-                    found.add(field);
-                }
-            }
-        }
-        return found.size() == 1 && PrivateAccess.tryOpen(found.get(0))
-                ? Optional.of(new Accessor(found.get(0)::get, false))
-                : Optional.empty();
+        List<FieldModel> found = ClassModel.of(type).fields().stream()
+                .filter(field -> ActorRef.class.isAssignableFrom(field.type()))
+                .toList();
+        return found.size() == 1 ? Optional.of(new Accessor(found.get(0)::read, false)) : Optional.empty();
     }
 }

@@ -22,15 +22,28 @@ class WrappedMessageSchemasTest {
 
     @Test
     void onlyUittosOwnMessagesWaitForAnUpgradeToCarrySchemas() {
-        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "schemas", ConfigFactory.parseString("uitto.kryo.registrations { \"%s\" = 9000 }".formatted(Deposited.class.getName())).withFallback(ConfigFactory.defaultReference()));
+        ActorSystem<Void> system = ActorSystem.create(
+                Behaviors.empty(),
+                "schemas",
+                ConfigFactory.parseString(
+                                "uitto.kryo.registrations { \"%s\" = 9000 }".formatted(Deposited.class.getName()))
+                        .withFallback(ConfigFactory.defaultReference()));
         try {
             KryoSerializer serializer = new KryoSerializer((ExtendedActorSystem) system.classicSystem());
-            List<Object> values = List.of(new CommandDescription(1, 2, 3, false, List.of(), List.of()), new Deposited(1), new KeyedCommand.Plain("key", 1, new Deposited(1)));
-            Predicate<Object> hasSchemas = value -> serializer.toBinary(value).length > assertDoesNotThrow(() -> serializer.toPieces(value)).length();
+            List<Object> values = List.of(
+                    new CommandDescription(1, 2, 3, false, List.of(), List.of()),
+                    new Deposited(1),
+                    new KeyedCommand.Plain("key", 1, new Deposited(1)));
+            Predicate<Object> hasSchemas = value -> serializer.toBinary(value).length
+                    > assertDoesNotThrow(() -> serializer.toPieces(value)).length();
 
-            assertEquals(List.of(false, true, true), values.stream().map(hasSchemas::test).toList());
+            assertEquals(
+                    List.of(false, true, true),
+                    values.stream().map(hasSchemas::test).toList());
             KryoCodec.get(system).describeMessages();
             assertTrue(values.stream().allMatch(hasSchemas));
-        } finally { system.terminate(); }
+        } finally {
+            system.terminate();
+        }
     }
 }

@@ -81,11 +81,11 @@ public final class MutationDetector {
 
     /** This simulation belongs to a module that is compiled later. */
     private static Optional<String> byProgramSeeds(long count) throws ReflectiveOperationException {
-        Method run = Class.forName("org.uitto.laboratory.simulate.program.ProgramSimulation")
-                .getMethod("run", long.class);
+        Class<?> presets = Class.forName("org.uitto.laboratory.simulate.ClusterPreset");
+Method run = presets.getMethod("run", long.class);
         for (long seed = 1; seed <= count; seed++) {
             try {
-                run.invoke(null, seed);
+                run.invoke(presets.getField("PROGRAMS").get(null), seed);
             } catch (InvocationTargetException e) {
                 if (!(e.getCause() instanceof SimulationFailure failure)) {
                     throw e;

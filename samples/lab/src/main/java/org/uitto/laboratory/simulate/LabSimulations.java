@@ -1,7 +1,6 @@
 package org.uitto.laboratory.simulate;
 
 import java.util.List;
-import org.uitto.laboratory.simulate.cluster.ClusterSimulation;
 import org.uitto.laboratory.simulate.raft.ClientHistoryRecorder;
 import org.uitto.laboratory.simulate.raft.RaftRun;
 import org.uitto.laboratory.simulate.scale.ScaleRun;
@@ -32,12 +31,12 @@ public final class LabSimulations extends DefaultSimulations {
 
     @Override
     protected RaftSimulation.Report runOperators(long seed) {
-        return ClusterSimulation.run(seed, ClusterSimulation.Focus.OPERATOR);
+        return ClusterPreset.OPERATORS.run(seed);
     }
 
     @Override
     protected RaftSimulation.Report runSplits(long seed) {
-        return ClusterSimulation.run(seed, ClusterSimulation.Focus.SPLITS);
+        return ClusterPreset.SPLITS.run(seed);
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
-import org.uitto.laboratory.simulate.program.ProgramSimulation;
 import org.uitto.testkit.ClientHistory;
 import org.uitto.testkit.ProtocolTraceRun;
 import org.uitto.testkit.SimulationFailure;
@@ -224,21 +223,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private SimulationSearch.Result run(SimulationSearch.Plan plan, Consumer<SimulationSearch.Result> progress)
             throws InterruptedException {
-        if (operators) {
-            return SimulationSearch.runOperators(plan, PROGRESS_INTERVAL, progress);
-        } else if (splits) {
-            return SimulationSearch.runSplits(plan, PROGRESS_INTERVAL, progress);
-        } else if (programs) {
-            return SimulationSearch.run(plan, ProgramSimulation::run, PROGRESS_INTERVAL, progress);
-        } else if (entities) {
-            return SimulationSearch.run(
-                    plan,
-                    EntitySimulation.kit(TestEntity::new),
-                    EntitySimulation.semantics(),
-                    PROGRESS_INTERVAL,
-                    progress);
-        }
-        return SimulationSearch.run(plan, PROGRESS_INTERVAL, progress);
+        return presets().isEmpty() ? SimulationSearch.run(plan, PROGRESS_INTERVAL, progress) : SimulationSearch.run(plan, presets().get(0)::run, PROGRESS_INTERVAL, progress);
     }
 
     private void explain(Violation violation) {
@@ -254,8 +239,9 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     /** Returns the given flags that select a workload. */
-    private List<String> workloads() {
-        return Map.of("--entities", entities, "--operators", operators, "--splits", splits, "--programs", programs)
+    private List<String> workloads() { return presets().stream().map(ClusterPreset::flag).sorted().toList(); }
+
+private List<ClusterPreset> presets() { return Map.of(ClusterPreset.ENTITIES, entities, ClusterPreset.OPERATORS, operators, ClusterPreset.SPLITS, splits, ClusterPreset.PROGRAMS, programs)
                 .entrySet()
                 .stream()
                 .filter(Map.Entry::getValue)

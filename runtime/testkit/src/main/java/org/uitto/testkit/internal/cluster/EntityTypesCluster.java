@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -21,8 +20,6 @@ import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.MessageStatus;
-import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.Coverage;
 import org.uitto.testkit.SimulatedSystem;
@@ -44,7 +41,7 @@ public class EntityTypesCluster extends SimulatedCluster {
     private final Map<NodeId, Map<String, SimulatedEntityType<?>>> types = new HashMap<>();
     private final Story story;
     private final FaultInjector faults;
-    private boolean checksLogs = true;
+    
 
     /** Starts the nodes and the client, so an overriding method must not depend on a subclass's constructor. */
     @SuppressWarnings("this-escape")
@@ -108,16 +105,13 @@ public class EntityTypesCluster extends SimulatedCluster {
         });
     }
 
+
+
     /** Kills the process of a node or of the client, if it runs, and starts another. */
     public void restart(NodeId machine) {
         world().node(machine).kill();
         start(machine);
         world().runFor(Duration.ZERO);
-    }
-
-    /** Ends the checks that assume one log for each group, before a restore. Applies to the nodes that start from now on. */
-    public void stopCheckingLogs() {
-        checksLogs = false;
     }
 
     /** Returns a type as the node of the current step has it; between steps, as the client has it. */
@@ -145,9 +139,7 @@ public class EntityTypesCluster extends SimulatedCluster {
 
     @Override
     protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId group) {
-        if (!checksLogs) {
-            return observe(process, group, Optional.empty(), List.of());
-        }
+        
         RaftInvariants invariants =
                 Objects.requireNonNullElseGet(checkedGroups().get(group), () -> check(group, nodes()));
         return observe(
@@ -157,33 +149,8 @@ public class EntityTypesCluster extends SimulatedCluster {
                 List.of(faults.observeNextIncarnation(process.id(), InjectedBug.NONE)));
     }
 
-    /** Runs the simulation to find out what the cluster still has to do; empty if nothing. */
-    public Optional<String> pendingWork() {
-        try {
-            int committedBefore = committedCount();
-
-            for (String group : groups()) {
-                MessageStatus messages = join(client().operations().messages().status(group, REPLY_TIMEOUT));
-                if (messages.parkedCount() > 0) {
-                    throw new DetectedBug(
-                            DetectedBug.Kind.OTHER,
-                            "A message is parked: "
-                                    + join(client().operations().messages().list(group, 1, REPLY_TIMEOUT))
-                                            .problems());
-                } else if (messages.outboxCount() + messages.inboxCount() > 0) {
-                    return Optional.of(group + " has " + messages);
-                } else if (!hasConverged(group)) {
-                    return Optional.of("the replicas of " + group + " have applied different entries");
-                }
-            }
-            // Otherwise a message may have passed from a later group to an earlier one.
-            return committedCount() == committedBefore
-                    ? Optional.empty()
-                    : Optional.of("the entities keep persisting events");
-        } catch (CompletionException e) {
-            return Optional.of(String.valueOf(e.getCause()));
-        }
-    }
+/** Runs the simulation to find out what the cluster still has to do; empty if nothing. */
+public Optional<String> pendingWork() { return new PendingWork(this, client().operations()).find(this::groups, group -> nodes()); }
 
     private List<String> groups() {
         return Objects.requireNonNull(types.get(CLIENT)).values().stream()
@@ -192,34 +159,7 @@ public class EntityTypesCluster extends SimulatedCluster {
                 .toList();
     }
 
-    /** Returns whether all replicas of {@code group} have applied the same entries, and fails if their states differ nevertheless. */
-    private boolean hasConverged(String group) {
-        List<CompletionStage<ReplicaStatus>> asked = nodes().stream()
-                .map(node -> client().operations().status(group, addressOf(node), REPLY_TIMEOUT))
-                .toList();
-        List<ReplicaStatus> replicas = asked.stream().map(this::join).toList();
-        if (replicas.stream().map(ReplicaStatus::appliedIndex).distinct().count() > 1) {
-            return false;
-        }
-        if (replicas.stream()
-                        .map(ReplicaStatus::stateDigest)
-                        .filter(digest -> !digest.isEmpty())
-                        .distinct()
-                        .count()
-                > 1) {
-            throw new DetectedBug(
-                    DetectedBug.Kind.REPLICAS_DIFFER,
-                    "The replicas of " + group
-                            + " differ after the same events. An event handler must depend only on the state and the event.");
-        }
-        return true;
-    }
 
-    private int committedCount() {
-        return checkedGroups().values().stream()
-                .mapToInt(RaftInvariants::committedCount)
-                .sum();
-    }
 
     private <T> T join(CompletionStage<T> stage) {
         return Platform.of(system().system()).join(stage);

@@ -2,9 +2,7 @@ package org.uitto.laboratory.simulate.cluster;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.SeededRandom;
@@ -17,34 +15,35 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
  * @param machines the nodes that host the type: the members, and spare nodes
  * @param clients the nodes that host nothing
  * @param groups the initial number of groups
+ * @param operations the operations of the first phase, in the order in which they start
+ * @param actionCount the number of actions in the second phase
  * @param snapshotAfterBytes the bytes applied between snapshots; {@code Long.MAX_VALUE} for only those that are requested
  * @param comparesStates whether the replicas compare their states
  * @param keepsEvents whether the nodes run with {@code uitto.events.keep = all}
- * @param hasTimer whether an entity has a timer that fires every second
+ * @param diskStoreChance the probability that a process uses the disk store
  * @param initialVersion the protocol version of a new cluster
  * @param hasFaults false for a run in which every request must succeed in time
  */
-record ClusterSetup(
+public record ClusterSetup(
         List<NodeId> members,
         List<NodeId> machines,
         List<NodeId> clients,
         int groups,
-        int splitCount,
-        List<String> entityIds,
+        List<Operation> operations, int actionCount,
         RaftSettings raft,
         ProxySettings proxy,
 
         long snapshotAfterBytes,
         boolean comparesStates,
         boolean keepsEvents,
-        boolean hasTimer,
+        double diskStoreChance,
         int initialVersion,
         Duration sessionExpiry,
         boolean hasFaults) {
 
     /** Draws a setup. The timeouts are close to those of reference.conf, because the split's own timeouts are chosen for them. */
-    static ClusterSetup drawn(SeededRandom random, int actionCount) {
-        boolean hasFaults = random.chance(0.9);
+    public static ClusterSetup drawn(SeededRandom random, List<Operation> operations, int actionCount, double faultChance, boolean keepsEvents, int initialVersion) {
+boolean hasFaults = random.chance(faultChance);
         int memberCount = random.chance(0.88) ? 3 : random.chance(0.5) ? 1 : 5;
 
         RaftSettings raft = new RaftSettings(
@@ -71,28 +70,24 @@ record ClusterSetup(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(actionCount > 2 ? 3 : 10));
         // The actions of the operator need spare nodes, and replicas that compare their states.
-        int machineCount = actionCount == 0 && random.chance(0.5) ? memberCount : random.chance(0.75) ? 5 : 6;
+        int machineCount = actionCount == 0 && !operations.contains(Operation.MOVE) && random.chance(0.5) ? memberCount : random.chance(0.75) ? 5 : 6;
         return new ClusterSetup(
                 SimulatedCluster.nodes("n", memberCount),
                 SimulatedCluster.nodes("n", machineCount),
                 SimulatedCluster.nodes("c", 3),
                 random.chance(0.75) ? 1 : random.chance(0.7) ? 2 : 3,
-                random.chance(0.75) ? 1 : random.chance(0.7) ? 2 : 3,
-                IntStream.range(0, (int) random.between(3, 8))
-                        .mapToObj(number -> number + "-" + random.below(100_000))
-                        .toList(),
+                operations, actionCount,
                 raft,
                 proxy,
                 random.chance(0.5) ? random.between(1_000, 6_000) : Long.MAX_VALUE,
                 actionCount > 0 || random.chance(0.2),
-                random.chance(0.5),
-                random.chance(0.4),
-                random.chance(0.5)
-                        ? (int) random.between(ProtocolVersion.FIRST, ProtocolVersion.THIRD)
-                        : ProtocolVersion.PRESENT,
+                keepsEvents, random.below(3) / 2.0, initialVersion,
                 hasFaults && actionCount == 0 && random.chance(0.25)
                         ? Duration.ofMillis(random.between(500, 5_000))
                         : Duration.ofHours(1),
                 hasFaults);
     }
+
+    /** Returns whether nothing in the first phase can lose a command or its reply. */
+    public boolean isFailureFree() { return !hasFaults && operations.stream().noneMatch(Operation::mayFailRequests); }
 }

@@ -1,86 +1,53 @@
 package org.uitto.laboratory.simulate.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.uitto.testkit.RaftSimulation;
-import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.World;
 
-/**
- * One run of a cluster that hosts an entity type: {@link SplitSimulation} splits its groups under faults, and {@link SimulatedOperator} then
- * works on the same nodes, data and backups. The seed determines the whole run, and may omit either part.
- */
+/** One run of a cluster: first {@link ConcurrentOperations}, and then the {@link SimulatedOperator} on the same nodes, data and backups. The setup may omit either. */
 public final class ClusterSimulation {
     private static final int TRACE_LINES = 100;
-
-    /** The part that every run of a search has. */
-    public enum Focus {
-        SPLITS,
-        OPERATOR,
-        /** Splits, during which the entities are rebuilt again and again. */
-        REBUILDS
-    }
+    /** Most runs need fewer than 500,000. */
+    private static final long MAX_STEPS = 10_000_000;
 
     private ClusterSimulation() {}
 
     /**
-     * Runs a seed. The report counts the operator's actions among its faults.
+     * Runs both phases. The report counts operations, actions and outcomes among its faults.
      *
+     * @param action performs one action of the second phase
      * @throws SimulationFailure at the first violation, with the steps that led to it
      */
-    public static RaftSimulation.Report run(long seed, Focus focus) {
-        return run(seed, focus, 6, SimulatedOperator::performAny);
-    }
-
-    /** Runs a seed in which the operator performs only {@code action}. */
-    static void run(long seed, Consumer<SimulatedOperator> action) {
-        run(seed, Focus.OPERATOR, 1, action);
-    }
-
-    private static RaftSimulation.Report run(long seed, Focus focus, int times, Consumer<SimulatedOperator> action) {
-        World world = World.ofSeed(seed);
+    public static RaftSimulation.Report run(EntityCluster cluster, Consumer<SimulatedOperator> action) {
+        World world = cluster.world();
+        ClusterSetup setup = cluster.setup();
         world.trace().keepLast(TRACE_LINES);
-        SeededRandom random = world.random("setup for " + focus);
-        boolean hasSplits = focus != Focus.OPERATOR || random.chance(0.15);
-        int actionCount = focus == Focus.OPERATOR ? times : random.chance(0.4) ? 2 : 0;
-        EntityCluster cluster = new EntityCluster(world, ClusterSetup.drawn(random, actionCount));
-        world.trace().add(cluster.setup().toString());
-        try (OperatorCommands commands = new OperatorCommands(cluster)) {
-            return run(cluster, commands, focus, hasSplits, actionCount, action);
-        } catch (IOException e) {
-            throw new UncheckedIOException("The simulation needs a temporary folder for its backups", e);
-        } catch (AssertionError | CompletionException e) {
-            world.fail(e);
-            world.runFor(Duration.ZERO); // Throws the first failure, of which this one may be a consequence.
-            throw e;
+        world.limitSteps(MAX_STEPS);
+        try {
+            SimulatedOperator operator = new SimulatedOperator(cluster);
+            if (!setup.operations().isEmpty()) { new ConcurrentOperations(cluster).run(); }
+            if (setup.actionCount() > 0) { operator.start(!setup.operations().isEmpty()); }
+            for (int i = 0; i < setup.actionCount(); i++) { action.accept(operator); }
+            world.runFor(Duration.ZERO); // Throws what the last check has found.
+            return cluster.report();
+        } catch (RuntimeException | AssertionError e) {
+            world.trace().add(setup + " with " + cluster.workload());
+            throw new SimulationFailure(world, firstCause(world, e));
+        } finally {
+            cluster.commands().deleteBackups();
         }
     }
 
-    private static RaftSimulation.Report run(
-            EntityCluster cluster,
-            OperatorCommands commands,
-            Focus focus,
-            boolean hasSplits,
-            int actionCount,
-            Consumer<SimulatedOperator> action) {
-        Erasures erasures = new Erasures(cluster, commands);
-        SplitSimulation splits = new SplitSimulation(cluster, commands, erasures);
-        Map<String, Integer> counts = hasSplits ? splits.run(focus == Focus.REBUILDS) : new TreeMap<>();
-        if (actionCount > 0) {
-            SimulatedOperator operator =
-                    new SimulatedOperator(cluster, commands, erasures, name -> counts.merge(name, 1, Integer::sum));
-            operator.start(hasSplits);
-            for (int i = 0; i < actionCount; i++) {
-                action.accept(operator);
-            }
+    /** An exception may be the consequence of a violation that the world has recorded. */
+    private static Throwable firstCause(World world, Throwable thrown) {
+        try {
+            world.runUntil(() -> true, Duration.ZERO);
+            return thrown;
+        } catch (SimulationFailure first) {
+            return Objects.requireNonNull(first.getCause());
         }
-        cluster.world().runFor(Duration.ZERO); // Throws what the last check has found.
-        return cluster.report(
-                counts, splits.requestCount() + cluster.histories().acknowledgedCount(), false, cluster.coverage());
     }
 }

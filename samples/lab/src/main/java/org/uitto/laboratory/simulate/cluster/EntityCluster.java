@@ -1,31 +1,32 @@
 package org.uitto.laboratory.simulate.cluster;
 
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletionException;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.uitto.entity.Entity;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.Coverage;
+import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.World;
@@ -35,20 +36,25 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 import org.uitto.testkit.internal.support.InjectedBug;
 
-/** The machines of a {@link ClusterSimulation}, which host the type {@link HashChain}, and the checkers that observe them. */
-final class EntityCluster extends SimulatedCluster {
-    private static final SimulationConfig CONFIG =
-            SimulationConfig.of(ConfigFactory.parseString(HashChain.REGISTRATIONS + "uitto.erasure.delay = 300 ms"));
+/** The machines of a {@link ClusterSimulation}, which host the entity type of a {@link Workload}, and the parts that all phases share. */
+public final class EntityCluster extends SimulatedCluster {
+    
 
     /** The timeout for any task of a healthy cluster. */
-    static final Duration LIMIT = Duration.ofMinutes(3);
+    public static final Duration LIMIT = Duration.ofMinutes(3);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final ClusterSetup setup;
-    private final Violations violations;
+    private final EntityTypeKey<?> key;
+private final Workload workload;
+private final Clients clients;
+private final OperatorCommands commands;
+private final Erasures erasures;
+private final Map<String, Integer> counts = new TreeMap<>();
+private final List<CompletionStage<?>> inProgress = new ArrayList<>();
     private final SplitInvariants invariants;
-    private final OperatorInvariants histories;
+    private final LogHistories histories;
     private final FaultInjector faults;
     private final Coverage coverage = new Coverage();
     private final Platform platform;
@@ -56,24 +62,26 @@ final class EntityCluster extends SimulatedCluster {
     private final Map<NodeId, EntityProcess> processes = new HashMap<>();
     private boolean checksLogs = true;
     private int clientCount;
-    private int lastId = 1_000_000; // Above the ids of EntityHistories.
+    private boolean hasAllEvents;
 
-    EntityCluster(World world, ClusterSetup setup) {
+    /** Boots the actor system. All machines are down. */
+public EntityCluster(World world, ClusterSetup setup, EntityTypeKey<?> key, SimulationConfig config, Function<EntityCluster, Workload> workloadFactory) {
         super(
                 world,
-                world.boot(CONFIG),
+                world.boot(config),
                 setup.machines(),
                 new ClusterSettings(setup.raft(), setup.snapshotAfterBytes())
                         .proxy(setup.proxy())
                         .sessions(new ClusterSettings.SessionBounds(setup.sessionExpiry(), 1_000))
                         .keepsEvents(setup.keepsEvents())
-                        .diskStoreChance(Math.floorMod(world.seed(), 3) / 2.0)
+                        .diskStoreChance(setup.diskStoreChance())
                         .initialVersion(setup.initialVersion())
                         .comparesStates(setup.comparesStates()));
         this.setup = setup;
-        this.violations = new Violations(world);
-        this.invariants = new SplitInvariants(this, setup);
-        this.histories = new OperatorInvariants(world);
+        this.key = key;
+this.hasAllEvents = setup.keepsEvents();
+        this.invariants = new SplitInvariants(this);
+        this.histories = new LogHistories(this);
         this.platform = Platform.of(system().system());
         this.epoch = Duration.ofMillis(platform.currentTimeMillis());
         this.faults = new FaultInjector(
@@ -91,32 +99,68 @@ final class EntityCluster extends SimulatedCluster {
         setup.clients().forEach(client -> settings().configure(client, nodes()));
         Stream.concat(nodes().stream(), setup.clients().stream())
                 .forEach(machine -> setClockError(machine, Duration.ZERO));
+this.commands = new OperatorCommands(this);
+this.erasures = new Erasures(this);
+this.clients = new Clients(this);
+this.workload = workloadFactory.apply(this);
     }
 
-    ClusterSetup setup() {
+    public ClusterSetup setup() {
         return setup;
     }
 
-    SplitInvariants invariants() {
+    public SplitInvariants invariants() {
         return invariants;
     }
 
-    OperatorInvariants histories() {
+    public LogHistories histories() {
         return histories;
     }
 
-    FaultInjector faults() {
+    public FaultInjector faults() {
         return faults;
     }
 
-    Coverage coverage() {
-        return coverage;
+    RaftSimulation.Report report() { return report(counts, workload.requestCount(), false, coverage); }
+
+    public EntityTypeKey<?> key() { return key; }
+
+    Workload workload() { return workload; }
+
+    public Clients clients() { return clients; }
+
+    public OperatorCommands commands() { return commands; }
+
+    Erasures erasures() { return erasures; }
+
+
+    /** Returns whether the current history must still have its first event. */
+    public boolean hasAllEvents() { return hasAllEvents; }
+
+    void setHasAllEvents(boolean value) { hasAllEvents = value; }
+
+    /** Counts a fault, an operation or an outcome for the report, and adds it to the trace. */
+    public void count(String name) {
+        world().trace().add(TimeUnit.NANOSECONDS.toMillis(world().nowNanos()) + " ms: " + name);
+        counts.merge(name, 1, Integer::sum);
     }
 
-    /** Returns a command id that is unique in the run. */
-    int nextId() {
-        return ++lastId;
+    /** Fails the run unless {@code holds}. It does not throw, because the code under test might catch that. */
+    public void require(boolean holds, String violation, Object... details) {
+        if (!holds) {
+            world().fail(new AssertionError("Invariant violated: " + violation + ": " + Arrays.asList(details)));
+        }
     }
+
+    /** Returns whether the run is in its first phase, in which each group has one log. */
+    public boolean checksLogs() { return checksLogs; }
+
+    /** Returns whether every request must succeed now. */
+    public boolean isFailureFree() { return checksLogs && setup.isFailureFree(); }
+
+    /** Returns the correct time of day. */
+    public long nowMillis() { return platform.currentTimeMillis(); }
+
 
     /** Ends the checks that assume one log for each group, before an operator replaces logs. Applies to the nodes that start from now on. */
     void stopCheckingLogs() {
@@ -143,25 +187,18 @@ final class EntityCluster extends SimulatedCluster {
     }
 
     /** Starts a client on a new machine. */
-    EntityProcess startClient(List<NodeId> contactPoints) {
+    public EntityProcess startClient(List<NodeId> contactPoints) {
         NodeId client = new NodeId("u" + ++clientCount);
         settings().configure(client, contactPoints);
+update(client, systemOf(OPERATOR));
         start(client);
         return entitiesOn(client).orElseThrow();
     }
 
     /** Initializes the entity type in {@code process}. */
     EntityProcess withEntities(SimulatedProcess process) {
-        EntityProcess started = new EntityProcess(
-                process,
-                new SimulatedEntityType<>(
-                        process.raft(),
-                        Entity.of(
-                                        HashChain.KEY,
-                                        context -> new HashChain(
-                                                context.getEntityId(),
-                                                histories.handlerObserver(process.id(), context.getEntityId())))
-                                .withGroups(setup.groups())));
+        SimulatedEntityType.route(process.system(), any -> Objects.requireNonNull(processes.get(world().runningNode().orElse(OPERATOR))).entities());
+EntityProcess started = new EntityProcess(process, new SimulatedEntityType<>(process.raft(), workload.entity(process).withGroups(setup.groups())));
         processes.put(process.id(), started);
         return started;
     }
@@ -175,11 +212,14 @@ final class EntityCluster extends SimulatedCluster {
         world().node(machine).kill();
     }
 
-    /** Kills {@code node} and gives it an empty disk. */
+    /** Kills the process of {@code machine}, if it runs, and starts another. */
+    public void restart(NodeId machine) { kill(machine); start(machine); }
+
+/** Kills {@code node} and gives it an empty disk. */
     void wipe(NodeId node) {
         kill(node);
         world().disks().of(node).wipe();
-        histories.assign(node, OperatorInvariants.NONE);
+        histories.assign(node, LogHistories.NONE);
     }
 
     /** Makes the wall clock of {@code machine} wrong by {@code error}; zero corrects it. */
@@ -195,37 +235,46 @@ final class EntityCluster extends SimulatedCluster {
     }
 
     /** Runs the world until {@code stage} is complete, and returns its result. */
-    <T> T join(CompletionStage<T> stage) {
+    public <T> T join(CompletionStage<T> stage) {
         return platform.join(stage);
     }
 
     /** Runs the world until {@code condition} holds, and fails the run if it does not in time. */
-    void await(String violation, BooleanSupplier condition, Supplier<?> details) {
+    public void await(String violation, BooleanSupplier condition, Supplier<?> details) {
         long endNanos = world().nowNanos() + LIMIT.toNanos();
-        while (!condition.getAsBoolean()) {
+        for (int polls = 1; !condition.getAsBoolean(); polls++) {
             if (world().nowNanos() >= endNanos) {
-                violations.require(false, violation, details.get());
+                require(false, violation, details.get());
             }
-            world().runFor(POLL_INTERVAL);
+            world().runFor(POLL_INTERVAL.multipliedBy(polls));
         }
     }
 
     /** Repeats {@code request} until it succeeds, and returns its result. Fails the run if it does not in time. */
-    <T> T retry(String violation, Supplier<CompletionStage<T>> request) {
-        List<T> results = new ArrayList<>();
-        Set<String> failures = new LinkedHashSet<>();
-        await(
-                violation,
-                () -> {
-                    try {
-                        return results.add(join(request.get()));
-                    } catch (CompletionException e) {
-                        failures.add(String.valueOf(e.getCause()));
-                        return false;
-                    }
-                },
-                () -> failures);
-        return results.get(0);
+    public <T> T retry(String violation, Supplier<CompletionStage<T>> request) { return join(retryAsync(violation, request)); }
+
+    /** Like {@link #retry}, without waiting. The attempts and the callbacks belong to no node. */
+    public <T> CompletionStage<T> retryAsync(String violation, Supplier<CompletionStage<T>> request) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        long endNanos = world().nowNanos() + LIMIT.toNanos();
+        world().after(0, () -> attempt(violation, request, result, endNanos));
+        return result;
+    }
+
+    private <T> void attempt(String violation, Supplier<CompletionStage<T>> request, CompletableFuture<T> result, long endNanos) {
+        request.get().whenCompleteAsync((value, failure) -> {
+            if (failure == null) {
+                world().after(0, () -> result.complete(value));
+            } else {
+                require(world().nowNanos() < endNanos, violation, failure);
+                world().after(POLL_INTERVAL.multipliedBy(6), () -> attempt(violation, request, result, endNanos)); } }, world()::execute);
+    }
+
+    void addOperation(CompletionStage<?> operation) { inProgress.add(operation); }
+
+    /** Waits for the operations that run in the background. */
+    public void awaitOperations() {
+        while (!inProgress.isEmpty()) { join(inProgress.remove(0)); }
     }
 
     @Override
@@ -240,25 +289,7 @@ final class EntityCluster extends SimulatedCluster {
         List<RoleObserver> observers = new ArrayList<>(List.of(histories.observer(node, id)));
         group.ifPresent(checked -> observers.addAll(
                 List.of(checked.observer(node), faults.observeNextIncarnation(node, InjectedBug.NONE))));
-        ReplicaInstrumentation base = observe(process, id, group.map(CommittedGroup::raft), observers);
-        return new ReplicaInstrumentation(
-                base.observer(),
-                base.raft(),
-                replica -> base.replica()
-                        .apply(group.map(checked -> checked.checking(node, replica))
-                                .orElse(replica)),
-                behavior -> observed(behavior, node, id, group));
+        return workload.instrument(node, id, observe(process, id, group.map(CommittedGroup::raft), observers));
     }
 
-    private <C, E, S> ReplicatedBehavior<C, E, S> observed(
-            ReplicatedBehavior<C, E, S> behavior, NodeId node, GroupId id, Optional<CommittedGroup> group) {
-        return new InterceptedBehavior<>(behavior, (state, command, handler) -> {
-            histories.beforeCommand(node, id);
-            return group.isEmpty()
-                    ? handler.get()
-                    : invariants
-                            .commands()
-                            .handle(group.get().number(), group.get().raft(), node, command, handler);
-        });
-    }
 }

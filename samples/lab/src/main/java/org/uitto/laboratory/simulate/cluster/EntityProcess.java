@@ -1,25 +1,15 @@
 package org.uitto.laboratory.simulate.cluster;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.uitto.concurrent.internal.CompletionStageConverter;
-import org.uitto.entity.EntityCommand;
-import org.uitto.entity.ShardingEnvelope;
+import org.uitto.Operations;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 
 /** A running node or client, and its access to the entity type. */
-record EntityProcess(SimulatedProcess process, SimulatedEntityType<HashChain.Command> entities) {
-    /** Asks an entity. The timeout is much longer than the proxy's own, so that only a command without any outcome reaches it. */
-    <T> CompletionStage<T> ask(String entityId, Function<ActorRef<T>, HashChain.Command> command) {
-        return CompletionStageConverter.of(
-                process.system(),
-                AskPattern.<EntityCommand<HashChain.Command>, T>ask(
-                        entities.ref(),
-                        replyTo -> new ShardingEnvelope<>(entityId, command.apply(replyTo)),
-                        SplitClients.TIMEOUT,
-                        process.system().scheduler()));
-    }
+public record EntityProcess(SimulatedProcess process, SimulatedEntityType<?> entities) {
+    /** Returns the entity type with the commands of {@code key}. */
+    @SuppressWarnings("unchecked") // A cluster has one type.
+    public <C> SimulatedEntityType<C> entities(EntityTypeKey<C> key) { return (SimulatedEntityType<C>) entities; }
+
+    public Operations operations() { return process.raft().operations(); }
 }

@@ -5,11 +5,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.uitto.balance.BalanceGoal;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.GroupLayout;
 import org.uitto.log.Configuration;
@@ -25,9 +23,9 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
  * A random sequence of operations on a cluster whose groups have different members, while nodes crash. Nodes that leave a group keep running. It is
  * one action of the {@link SimulatedOperator}.
  */
-final class MixedOperations {
+public final class MixedOperations {
     /** The operations. A report counts them as "MIXED: STEP". */
-    enum Step {
+    public enum Step {
         JOIN,
         BALANCE,
         SPLIT,
@@ -44,26 +42,21 @@ final class MixedOperations {
     private final EntityCluster cluster;
     private final World world;
     private final OperatorCommands commands;
-    private final OperatorInvariants invariants;
-    private final LedgerClientsAndReaders users;
-    private final Erasures erasures;
+    private final Clients clients;
     private final SeededRandom random;
     private final List<NodeId> running = new ArrayList<>();
     private boolean isCrashPending;
 
     MixedOperations(
-            EntityCluster cluster, OperatorCommands commands, LedgerClientsAndReaders users, Erasures erasures) {
+            EntityCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
-        this.commands = commands;
-        this.invariants = cluster.histories();
-        this.users = users;
-        this.erasures = erasures;
+        this.commands = cluster.commands(); this.clients = cluster.clients();
         this.random = world.random("mixed operations");
     }
 
     List<Step> drawSteps() {
-        return Stream.generate(() -> any(List.of(Step.values())))
+        return Stream.generate(() -> Draws.any(random, List.of(Step.values())))
                 .limit(STEP_COUNT)
                 .toList();
     }
@@ -72,7 +65,7 @@ final class MixedOperations {
     List<NodeId> run(List<NodeId> members, List<Step> steps) {
         running.clear();
         running.addAll(members);
-        erasures.writeSecrets();
+        cluster.workload().populate();
         for (Step step : steps) {
             world.trace().add("operator: " + step + " with nodes " + running);
 
@@ -90,14 +83,14 @@ final class MixedOperations {
         switch (step) {
             case JOIN -> join();
             case BALANCE -> balance();
-            case SPLIT -> split(any(commands.groups()));
+            case SPLIT -> split(Draws.any(random, commands.groups()));
             case LEARNER -> commands.groups().forEach(this::addLearner);
-            case ERASE -> erasures.eraseOne();
+            case ERASE -> cluster.erasures().eraseOne();
             case BACKUP ->
                 cluster.retry(
                         "No backup succeeded",
-                        () -> commands.backUp(Optional.empty(), invariants.acknowledged(), false));
-            case RECOVER -> recover(any(commands.groups()));
+                        () -> commands.backUp(Optional.empty(), false));
+            case RECOVER -> recover(Draws.any(random, commands.groups()));
             case RESTART -> {}
             case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
         }
@@ -105,7 +98,7 @@ final class MixedOperations {
 
     private void check() {
         commands.connectTo(List.copyOf(running));
-        users.checkService(running);
+        clients.checkService(running);
         cluster.await(
                 "The groups of the type do not agree on their slices",
                 () -> commands.checkSlices().isEmpty(),
@@ -113,7 +106,7 @@ final class MixedOperations {
     }
 
     private void crashSoon() {
-        NodeId victim = any(running);
+        NodeId victim = Draws.any(random, running);
         long delayNanos = random.between(1, random.chance(0.7) ? 2_000 : 15_000) * 1_000_000;
         isCrashPending = true;
         world.after(delayNanos, () -> cluster.kill(victim));
@@ -139,14 +132,10 @@ final class MixedOperations {
 
     /** Moves the replicas of one node to the others. A crash may leave some moves undone. */
     private void balance() {
-        NodeId drained = any(running);
+        NodeId drained = Draws.any(random, running);
         join();
         world.runFor(Duration.ofSeconds(1));
-        BalanceGoal goal = BalanceGoal.ALL_GROUPS.without(drained);
-        for (NodeId node : running) {
-            goal = node.equals(drained) ? goal : goal.with(node, SimulatedCluster.addressOf(node));
-        }
-        commands.balance(goal);
+        commands.balance(drained);
         commands.groups().forEach(commands::awaitMembers);
     }
 
@@ -175,16 +164,16 @@ final class MixedOperations {
     /** Returns the new group; {@code parent} if the drawn slice is its first. */
     private String split(String parent) {
         commands.upgrade(ProtocolVersion.THIRD);
-        EntityGroup slices = commands.layout().groups(HashChain.KEY).stream()
+        EntityGroup slices = commands.layout().groups(cluster.key()).stream()
                 .filter(group -> group.name().equals(parent))
                 .findFirst()
                 .orElseThrow();
         List<NodeId> learners = learnersOf(parent);
         String child = commands.split((int) random.between(slices.minSlice(), slices.maxSlice()));
-        invariants.require(
+        cluster.require(
                 learnersOf(child).containsAll(learners),
                 "A split dropped a learner",
-                () -> child + " lacks one of " + learners);
+                child + " lacks one of " + learners);
         return child;
     }
 
@@ -200,6 +189,7 @@ final class MixedOperations {
             return;
         }
         awaitDeletionByFormerMembers(group);
+cluster.workload().beforeMissedSplits();
         commands.groups().forEach(commands::awaitMembers);
         if (commands.groups().stream()
                 .allMatch(each -> Collections.disjoint(
@@ -217,12 +207,12 @@ final class MixedOperations {
                 commands.moveTo(other, List.of(refuge.get()));
             }
         }
-        users.checkService(List.of(refuge.get()));
+        clients.checkService(List.of(refuge.get()));
         loseAndRecover(group, lost, learners);
-        invariants.require(
+        cluster.require(
                 commands.groups().equals(groups),
                 "A recovery abandoned a group",
-                () -> commands.groups() + " are left of " + groups);
+                commands.groups() + " are left of " + groups);
     }
 
     /** A node with data from before a recovery halts when it is added to that group. */
@@ -240,10 +230,7 @@ final class MixedOperations {
 
     private void loseAndRecover(String group, List<NodeId> lost, List<NodeId> learners) {
         GroupLayout layout = commands.layout();
-        Map<String, HashChain.Version> kept = invariants.acknowledged();
-        kept.keySet()
-                .removeIf(id -> GroupLayout.nameOf(HashChain.KEY, layout.ownerOf(HashChain.KEY.sliceOf(id)))
-                        .equals(group));
+        
         lost.forEach(cluster::wipe);
         running.removeAll(lost);
         world.runFor(Duration.ofSeconds(2));
@@ -252,13 +239,12 @@ final class MixedOperations {
         learners.forEach(node -> cluster.settings().configure(node, List.of(), cluster.nodes()));
         learners.forEach(cluster::start);
         commands.connectTo(List.copyOf(running));
-        invariants.recoverOnly(new GroupId(group), kept);
+        cluster.histories().recoverOnly(new GroupId(group));
+cluster.workload().onRecovery(id -> GroupLayout.nameOf(cluster.key(), layout.ownerOf(cluster.key().sliceOf(id))).equals(group));
         commands.recover(group, lost);
-        users.startTimer(running);
-        users.addClient();
+        clients.setIdle(false);
+cluster.workload().populate();
+        clients.addClient();
     }
 
-    private <T> T any(List<T> candidates) {
-        return candidates.get(random.below(candidates.size()));
-    }
 }

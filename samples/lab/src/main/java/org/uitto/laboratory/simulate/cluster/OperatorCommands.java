@@ -1,8 +1,8 @@
 package org.uitto.laboratory.simulate.cluster;
 
 import com.typesafe.config.ConfigFactory;
-import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Operations;
 import org.uitto.backup.BackupChain;
@@ -22,6 +21,7 @@ import org.uitto.balance.BalanceGoal;
 import org.uitto.balance.Balancing;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.laboratory.internal.Folders;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
@@ -31,53 +31,53 @@ import org.uitto.recovery.RecoveryPlan;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.testkit.internal.cluster.PendingWork;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Calls the admin API from the operator's process, as the commands of the CLI do. Most methods block, and the world runs meanwhile. */
-final class OperatorCommands implements Closeable {
+public final class OperatorCommands  {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** A backup, with the versions that it must contain, and whether it must contain all events. */
-    record Backup(Path file, Map<String, HashChain.Version> acknowledged, boolean hasAllEvents) {}
+    /** A backup, with the workload's checkpoint, and whether it must contain all events. */
+    record Backup(Path file, Runnable checkpoint, boolean hasAllEvents) {}
 
     private final EntityCluster cluster;
-    private final ActorSystem<?> system;
+    
     private final Path folder;
     private final List<Backup> backups = new ArrayList<>();
     private List<NodeId> contacts = List.of();
     private int fileCount;
 
     /** Creates a temporary folder for the backups. */
-    OperatorCommands(EntityCluster cluster) throws IOException {
+    OperatorCommands(EntityCluster cluster) {
         this.cluster = cluster;
-        this.system = cluster.system().system();
-        this.folder = Files.createTempDirectory("uitto-simulation");
+        try { this.folder = Files.createTempDirectory("uitto-simulation"); } catch (IOException e) { throw new UncheckedIOException("The simulation needs a temporary folder for its backups", e); }
     }
 
     /** Runs the commands that follow in a new process with these contact points. */
-    void connectTo(List<NodeId> nodes) {
+    public void connectTo(List<NodeId> nodes) {
         contacts = nodes;
         cluster.withEntities(cluster.startOperator(nodes));
     }
 
-    EntityProcess process() {
+    public EntityProcess process() {
         return cluster.entitiesOn(SimulatedCluster.OPERATOR).orElseThrow();
     }
 
-    private Operations operations() {
-        return process().process().raft().operations();
+    public Operations operations() {
+        return process().operations();
     }
 
-    GroupLayout layout() {
+    public GroupLayout layout() {
         return cluster.retry(
                 "The layout cannot be read", () -> process().entities().layout(REPLY_TIMEOUT));
     }
 
     /** Returns the groups that own slices, in the order of their creation. */
-    List<String> groups() {
+    public List<String> groups() {
         return layout().everOwned(0, EntityTypeKey.SLICES - 1).stream()
-                .map(number -> GroupLayout.nameOf(HashChain.KEY, number))
+                .map(number -> GroupLayout.nameOf(cluster.key(), number))
                 .toList();
     }
 
@@ -86,18 +86,22 @@ final class OperatorCommands implements Closeable {
         return backups;
     }
 
-    /** Starts the first backup of the run, which faults may make fail. Returns false if there has been one. */
-    boolean startBackup(Map<String, HashChain.Version> acknowledged) {
+    /** Excludes the backups so far from restores, because the next release cannot read them. */
+    public void forgetBackups() { backups.clear(); }
+
+/** Starts the first backup of the run, which faults may make fail. Returns false if there has been one. */
+    boolean startBackup() {
         boolean isFirst = fileCount == 0;
         if (isFirst) {
-            backUp(Optional.empty(), acknowledged, false);
+            cluster.addOperation(backUp(Optional.empty(), false).exceptionally(failure -> false));
         }
         return isFirst;
     }
 
     /** Starts a backup, which is incremental if there is a {@code since}. It fails unless it has all groups. */
     CompletionStage<Boolean> backUp(
-            Optional<Path> since, Map<String, HashChain.Version> acknowledged, boolean hasAllEvents) {
+            Optional<Path> since, boolean hasAllEvents) {
+Runnable checkpoint = cluster.workload().checkpoint();
         Path file = folder.resolve(++fileCount + ".uitto");
         return operations()
                 .backups()
@@ -106,13 +110,14 @@ final class OperatorCommands implements Closeable {
                     if (!report.failed().isEmpty()) {
                         throw new IllegalStateException("The backup is partial: " + report.failed());
                     }
-                    return backups.add(new Backup(file, acknowledged, hasAllEvents));
+                    return backups.add(new Backup(file, checkpoint, hasAllEvents));
                 });
     }
 
     /** Restores {@code backup} on the first of {@code members}, which is down and has an empty disk. */
     void restore(Path backup, List<NodeId> members) {
-        Map<String, String> settings =
+        ActorSystem<?> system = cluster.systemOf(members.get(0)).system();
+Map<String, String> settings =
                 new HashMap<>(Map.of("uitto.node", members.get(0).value()));
         members.forEach(member -> settings.put("uitto.members." + member, SimulatedCluster.addressOf(member)));
         try {
@@ -133,7 +138,7 @@ final class OperatorCommands implements Closeable {
 
     /** Recovers {@code group} as part of the current history. */
     void recover(String group, List<NodeId> lost) {
-        OperatorInvariants invariants = cluster.histories();
+        LogHistories invariants = cluster.histories();
         cluster.await(
                 "The forced recovery of a group without a majority was refused",
                 () -> planRecovery(group, lost).obstacle().isEmpty(),
@@ -141,20 +146,22 @@ final class OperatorCommands implements Closeable {
         RecoveryPlan plan = planRecovery(group, lost);
         invariants.assign(new NodeId(plan.survivors().get(0).node()), new GroupId(group), invariants.current());
         RecoveryOutcome outcome = cluster.join(operations().recovery().carryOut(plan, TIMEOUT));
-        invariants.require(
+        cluster.require(
                 outcome.result() == RecoveryOutcome.Result.DONE,
                 "A forced recovery did not complete",
-                outcome::toString);
+                outcome);
     }
 
     List<String> checkSlices() {
         return cluster.join(operations()
                 .recovery()
-                .checkSlices(List.of(HashChain.KEY.group()), operations().contacts()));
+                .checkSlices(List.of(cluster.key().group()), operations().contacts()));
     }
 
-    /** Plans the moves for {@code goal}, and tries each once. */
-    void balance(BalanceGoal goal) {
+    /** Plans the moves that drain one of the contact points, and tries each once. */
+void balance(NodeId drained) {
+BalanceGoal goal = BalanceGoal.ALL_GROUPS.without(drained);
+for (NodeId node : contacts) { goal = node.equals(drained) ? goal : goal.with(node, SimulatedCluster.addressOf(node)); }
         Balancing balancing = operations().balancing();
         cluster.join(balancing.plan(goal, REPLY_TIMEOUT))
                 .moves()
@@ -162,7 +169,7 @@ final class OperatorCommands implements Closeable {
     }
 
     /** Waits until the members of {@code group} are not changing, and all of them have its data. */
-    void awaitMembers(String group) {
+    public void awaitMembers(String group) {
         cluster.await(
                 "A member did not catch up",
                 () -> {
@@ -187,7 +194,7 @@ final class OperatorCommands implements Closeable {
     }
 
     /** Makes all groups use at least this protocol version. */
-    void upgrade(int version) {
+    public void upgrade(int version) {
         for (String group : groups()) {
             if (configurationOf(group).version() < version) {
                 changeMembers(group, MembershipChange.NONE.agreeingOn(version));
@@ -233,7 +240,7 @@ final class OperatorCommands implements Closeable {
                 .toList();
     }
 
-    Configuration configurationOf(String group) {
+    public Configuration configurationOf(String group) {
         return cluster.retry(
                         "A leader does not reply",
                         () -> operations().status(group, SimulatedCluster.addressOf(leaderOf(group)), REPLY_TIMEOUT))
@@ -241,7 +248,17 @@ final class OperatorCommands implements Closeable {
                 .configuration();
     }
 
-    List<NodeId> contacts() {
+    /** Returns what the groups still have to do; empty if nothing. */
+    public Optional<String> pendingWork() {
+return new PendingWork(cluster, operations()).find(this::groups, group -> configurationOf(group).members().keySet());
+}
+
+/** Returns why {@code node} is not ready. */
+    List<String> reasonsNotReady(NodeId node) {
+return cluster.entitiesOn(node).map(running -> cluster.join(running.operations().readiness(Duration.ofSeconds(1))).reasons()).orElse(List.of("It is down."));
+}
+
+    public List<NodeId> contacts() {
         return contacts;
     }
 
@@ -253,20 +270,12 @@ final class OperatorCommands implements Closeable {
     }
 
     /** Returns the status of a replica, with the checksum of its state; empty if it does not reply. */
-    Optional<ReplicaStatus> status(NodeId node, String group) {
+    public Optional<ReplicaStatus> status(NodeId node, String group) {
         return cluster.join(operations()
                 .status(group, SimulatedCluster.addressOf(node), REPLY_TIMEOUT)
                 .handle((status, timeout) -> Optional.ofNullable(status)));
     }
 
-    /** Deletes the backups. */
-    @Override
-    public void close() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(folder);
-    }
+/** Deletes the backups and their folder. */
+void deleteBackups() { Folders.delete(folder); }
 }

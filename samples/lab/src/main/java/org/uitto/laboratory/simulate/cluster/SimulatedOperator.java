@@ -4,14 +4,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.laboratory.simulate.cluster.HashChain.Event;
 import org.uitto.laboratory.simulate.cluster.OperatorCommands.Backup;
+import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicaStatus;
@@ -24,31 +22,10 @@ import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
 
 /**
- * The operator of a {@link ClusterSimulation}. Each action starts and ends with a healthy group whose members are the only nodes that are
+ * The second phase of a {@link ClusterSimulation}. Each action starts and ends with a healthy group whose members are the only nodes that are
  * up. Machines that are no longer members keep their disks until they are needed again.
  */
-final class SimulatedOperator {
-    /** The actions, each of which is followed by all checks. */
-    enum Action {
-        BACKUP,
-        RESTORE,
-        RESTORE_TWICE,
-        RESTORE_ON_MAJORITY,
-        RESTORE_ON_MINORITY,
-        RECOVER,
-        REBUILD,
-        OLD_NODES_RETURN,
-        MOVE,
-        FIRST_MEMBERS_RETURN,
-        DIVERGENT_SNAPSHOT,
-        CLOCK_JUMP,
-        RESTART,
-        LOST_DISK,
-        UPGRADE,
-        SPLIT,
-        ERASE,
-        MIXED
-    }
+public final class SimulatedOperator {
 
     /** Longer than any message is in flight. */
     private static final Duration DOWNTIME = Duration.ofSeconds(2);
@@ -56,13 +33,16 @@ final class SimulatedOperator {
     private final World world;
     private final EntityCluster nodes;
     private final OperatorCommands commands;
-    private final OperatorInvariants invariants;
-    private final LedgerClientsAndReaders users;
+    private final LogHistories histories;
+    private final Clients clients;
+private final Workload workload;
+/** The checkpoint of a cluster without data. */
+private final Runnable emptyCheckpoint;
     private final SeededRandom random;
     private final List<Backup> backups;
-    private final Erasures erasures;
+    
     private final MixedOperations mixed;
-    private final Consumer<String> counter;
+    
 
     /** The groups at the end of the last action. */
     private List<String> groups = List.of();
@@ -70,21 +50,10 @@ final class SimulatedOperator {
     /** The voters of the current history, sorted by name. */
     private List<NodeId> members = List.of();
 
-    /** Whether the current history must still have its first event. */
-    private boolean hasAllEvents;
+    
 
-    SimulatedOperator(EntityCluster nodes, OperatorCommands commands, Erasures erasures, Consumer<String> counter) {
-        this.counter = counter;
-        this.world = nodes.world();
-        this.nodes = nodes;
-        this.commands = commands;
-        this.invariants = nodes.histories();
-        this.erasures = erasures;
-        this.backups = commands.backups();
-        this.random = world.random("operator");
-        this.users = new LedgerClientsAndReaders(nodes);
-        this.mixed = new MixedOperations(nodes, commands, users, erasures);
-    }
+/** Must be created before any node starts. */
+SimulatedOperator(EntityCluster nodes) { this.world = nodes.world(); this.nodes = nodes; this.commands = nodes.commands(); this.histories = nodes.histories(); this.backups = commands.backups(); this.random = world.random("operator"); this.clients = nodes.clients(); this.workload = nodes.workload(); this.emptyCheckpoint = workload.checkpoint(); this.mixed = new MixedOperations(nodes); }
 
     /** Takes over the cluster if it {@code isRunning}, and otherwise bootstraps one. */
     void start(boolean isRunning) {
@@ -92,12 +61,12 @@ final class SimulatedOperator {
             takeOver();
         } else {
             nodes.stopCheckingLogs();
-            rebuild();
+            bootstrap();
         }
         world.network().conditions(NetworkConditions.drawn(random).milder());
         nodes.nodes().forEach(node -> world.disks().of(node).conditions(DiskConditions.drawn(random)));
-        users.addClient();
-        users.addClient();
+        clients.addClient();
+        clients.addClient();
         checkAll();
     }
 
@@ -107,42 +76,45 @@ final class SimulatedOperator {
         List<NodeId> next = random.chance(0.5) ? nodes.setup().members() : some(nodes.nodes(), 3);
         commands.moveTo(next);
         setMembers(next);
-        invariants.switchTo(invariants.current(), nodes.invariants().histories().acknowledged());
-        hasAllEvents = nodes.setup().keepsEvents();
+        
         nodes.stopCheckingLogs();
         others().forEach(nodes::wipe);
         members.forEach(nodes::kill);
         members.forEach(node -> nodes.settings().configure(node, members));
         members.forEach(nodes::start);
-        users.startTimer(members);
+        workload.populate();
     }
 
-    /** Performs a random action, and counts it. */
-    void performAny() {
-        List<Action> possible = Stream.of(Action.values()).filter(this::canDo).toList();
+    /** Performs a random action. */
+    public void performAny() {
+        List<OperatorAction> possible = Stream.of(OperatorAction.values()).filter(this::canDo).toList();
         // Old nodes exist only after some actions, so an equal share would make their return rare.
-        Action action = possible.contains(Action.OLD_NODES_RETURN) && random.chance(0.3)
-                ? Action.OLD_NODES_RETURN
-                : random.chance(0.15) ? Action.MIXED : possible.get(random.below(possible.size()));
-        counter.accept(action.name());
+        OperatorAction action = possible.contains(OperatorAction.OLD_NODES_RETURN) && random.chance(0.3)
+                ? OperatorAction.OLD_NODES_RETURN
+                : random.chance(0.15) ? OperatorAction.MIXED : possible.get(random.below(possible.size()));
+        
         perform(action);
     }
 
     /** Returns whether {@code action} makes sense now. */
-    private boolean canDo(Action action) {
+    private boolean canDo(OperatorAction action) {
         return switch (action) {
             case RESTORE_ON_MAJORITY, RESTORE_ON_MINORITY, RECOVER, LOST_DISK -> members.size() >= 3;
             case OLD_NODES_RETURN -> !oldNodes().isEmpty();
             case MOVE -> !others().isEmpty();
-            case FIRST_MEMBERS_RETURN, DIVERGENT_SNAPSHOT -> members.size() == 3;
+            case FIRST_MEMBERS_RETURN, DIVERGENT_SNAPSHOT, AUTOMATIC_REPAIR -> members.size() == 3;
             default -> true;
         };
     }
 
-    /** Lets some time pass, performs {@code action}, and checks the result. */
-    private void perform(Action action) {
-        runForUpTo(3);
-        world.trace().add("operator: " + action + " with members " + members);
+    /** Lets some time pass, performs {@code action}, and checks the result. Does nothing if the cluster or the workload does not allow it. */
+    public void perform(OperatorAction action) {
+if (!canDo(action) || !workload.prepare(action)) { return; }
+clients.setIdle(false);
+clients.accompanyOperation();
+runForUpTo(3);
+nodes.count(action.name());
+        world.trace().add("the members are " + members);
         switch (action) {
             case BACKUP -> backUp();
             case RESTORE -> restore(anyBackup(), random.chance(0.5) ? members : anyMembers());
@@ -150,7 +122,7 @@ final class SimulatedOperator {
             case RESTORE_ON_MAJORITY -> restoreOnMajority(anyBackup());
             case RESTORE_ON_MINORITY -> restoreOnMinority(anyBackup());
             case RECOVER -> recover();
-            case REBUILD -> rebuildBesideOldNodes();
+            case NEW_CLUSTER -> bootstrapBesideOldNodes();
             case OLD_NODES_RETURN -> startOldNodes();
             case MOVE -> move();
             case FIRST_MEMBERS_RETURN -> startFirstMembersEmpty();
@@ -160,8 +132,9 @@ final class SimulatedOperator {
             case LOST_DISK -> replaceDisks(some(members, 1));
             case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
             case SPLIT -> split();
-            case ERASE -> erasures.eraseOne();
-            case MIXED -> mix(mixed.drawSteps());
+            case ERASE -> nodes.erasures().eraseOne();
+            case AUTOMATIC_REPAIR -> gather(new AutomaticRepair(nodes).run(members));
+case MIXED -> mix(mixed.drawSteps());
         }
         checkAll();
     }
@@ -172,10 +145,14 @@ final class SimulatedOperator {
     }
 
     /** Lets the groups move apart, and brings them together again. */
-    void mix(List<MixedOperations.Step> steps) {
-        steps.forEach(step -> counter.accept("MIXED: " + step));
-        hasAllEvents &= !steps.contains(MixedOperations.Step.RECOVER);
-        List<NodeId> running = mixed.run(members, steps);
+    public void mix(List<MixedOperations.Step> steps) {
+        steps.forEach(step -> nodes.count("MIXED: " + step));
+        nodes.setHasAllEvents(nodes.hasAllEvents() && !steps.contains(MixedOperations.Step.RECOVER));
+gather(mixed.run(members, steps));
+}
+
+/** Moves all groups to the same nodes. */
+private void gather(List<NodeId> running) {
         List<NodeId> staying = some(running, running.size() < 3 ? 1 : 3);
         setMembers(running);
         replace(without(running, staying), List.of());
@@ -188,11 +165,8 @@ final class SimulatedOperator {
                 "A member did not participate in its group",
                 () -> members.stream().allMatch(node -> groups.stream().allMatch(group -> takesPart(node, group))),
                 this::statuses);
-        Event latest = users.checkService(members);
-        users.checkReader(latest, members);
-        if (hasAllEvents) {
-            users.checkAllEventsAreKept(commands.process().process(), groups);
-        }
+        clients.checkService(members);
+workload.check();
     }
 
     private boolean takesPart(NodeId node, String group) {
@@ -218,8 +192,8 @@ final class SimulatedOperator {
                 : Optional.of(anyBackup().file());
         nodes.retry(
                 "No backup succeeded although a majority is healthy",
-                () -> commands.backUp(since, invariants.acknowledged(), hasAllEvents));
-        world.trace().add("backup " + backups.size() + " is of history", invariants.current());
+                () -> commands.backUp(since, nodes.hasAllEvents()));
+        world.trace().add("backup " + backups.size() + " is of history", histories.current());
     }
 
     private Backup anyBackup() {
@@ -231,20 +205,20 @@ final class SimulatedOperator {
     }
 
     /** Gives the cluster up, and starts another one of the same name on empty disks. */
-    private void rebuild() {
+    private void bootstrap() {
         replaceCluster(anyMembers(), List.of());
-        invariants.switchTo(invariants.newHistory(), Map.of());
-        hasAllEvents = nodes.setup().keepsEvents();
+        histories.switchTo(histories.newHistory(), false);
+emptyCheckpoint.run();
+nodes.setHasAllEvents(nodes.setup().keepsEvents());
         members.forEach(nodes::start);
-        users.addClient();
-        users.startTimer(members);
-        erasures.writeSecrets();
+        clients.addClient();
+        workload.populate();
     }
 
-    /** After a rebuild the old nodes have the higher terms, so only the history tells a client which leader to follow. */
-    private void rebuildBesideOldNodes() {
-        rebuild();
-        if (canDo(Action.OLD_NODES_RETURN)) {
+    /** Beside a new cluster the old nodes have the higher terms, so only the history tells a client which leader to follow. */
+    private void bootstrapBesideOldNodes() {
+        bootstrap();
+        if (canDo(OperatorAction.OLD_NODES_RETURN)) {
             checkAll();
             runBeside(oldNodes());
         }
@@ -267,21 +241,22 @@ final class SimulatedOperator {
 
     private void restore(Backup backup, List<NodeId> next, List<NodeId> forgotten) {
         replaceCluster(next, forgotten);
-        invariants.switchTo(writeBackup(backup), backup.acknowledged());
-        hasAllEvents = backup.hasAllEvents();
+        histories.switchTo(writeBackup(backup), true);
+backup.checkpoint().run();
+nodes.setHasAllEvents(backup.hasAllEvents());
         members.forEach(nodes::start);
-        users.addClient();
+        clients.addClient();
     }
 
     /** Restores {@code backup} on the first member, and returns the new history. */
     private int writeBackup(Backup backup) {
-        int history = invariants.newHistory();
+        int history = histories.newHistory();
         world.trace()
                 .add(
                         "backup " + (backups.indexOf(backup) + 1) + " is restored for " + members + " as history",
                         history);
         commands.restore(backup.file(), members);
-        invariants.assign(members.get(0), history);
+        histories.assign(members.get(0), history);
         return history;
     }
 
@@ -296,7 +271,7 @@ final class SimulatedOperator {
         List<NodeId> forgotten = some(members.subList(1, members.size()), 1);
         restore(backup, members, forgotten);
         runForUpTo(15);
-        users.checkService(without(members, forgotten));
+        clients.checkService(without(members, forgotten));
         if (random.chance(0.5)) {
             backUp();
         }
@@ -312,16 +287,16 @@ final class SimulatedOperator {
         writeBackup(backup);
         nodes.start(restored);
         runForUpTo(20);
-        users.checkService(majority);
+        clients.checkService(majority);
         if (random.chance(0.5)) {
             majority.forEach(nodes::kill);
             majority.forEach(nodes::start);
-            majority.forEach(users::checkProxies);
+            majority.forEach(clients::checkProxies);
             runForUpTo(10);
-            users.checkService(majority);
+            clients.checkService(majority);
         }
         replaceDisks(List.of(restored));
-        majority.forEach(users::checkProxies);
+        majority.forEach(clients::checkProxies);
     }
 
     /** A majority is lost, possibly after the survivors have fallen behind. Some lost nodes may return before they are replaced. */
@@ -335,17 +310,18 @@ final class SimulatedOperator {
         lost.forEach(nodes::kill);
         world.runFor(DOWNTIME);
         world.network().healAll();
-        if (world.random("restart of the survivors of " + invariants.current())
+        if (world.random("restart of the survivors of " + histories.current())
                 .chance(0.3)) { // They forget the commit index.
             survivors.forEach(nodes::kill);
             survivors.forEach(nodes::start);
         }
-        invariants.switchTo(invariants.newHistory(), Map.of());
+        histories.switchTo(histories.newHistory(), true);
+workload.onRecovery(entityId -> true);
         groups.forEach(group -> commands.recover(group, lost));
-        hasAllEvents = false; // The survivors may not have copied them all.
+        nodes.setHasAllEvents(false); // The survivors may not have copied them all.
         setMembers(survivors);
-        users.startTimer(members);
-        users.addClient();
+        workload.populate();
+        clients.addClient();
         if (random.chance(0.5)) {
             runBeside(some(lost, 1 + random.below(lost.size())));
         }
@@ -361,11 +337,11 @@ final class SimulatedOperator {
     private void runBeside(List<NodeId> old) {
         old.forEach(nodes::start);
         runForUpTo(30);
-        users.checkService(members);
+        clients.checkService(members);
         members.forEach(nodes::kill); // The clients search for a leader, and may find that of the old nodes.
         world.runFor(Duration.ofSeconds(15));
         members.forEach(nodes::start);
-        users.checkService(members);
+        clients.checkService(members);
         old.forEach(nodes::kill);
         world.runFor(DOWNTIME);
     }
@@ -391,14 +367,14 @@ final class SimulatedOperator {
         checkAll();
         first.forEach(nodes::wipe);
         first.forEach(node -> nodes.settings().configure(node, first));
-        users.setIdle(true); // A quiescent group sends the empty member no heartbeats.
+        clients.setIdle(true); // A quiescent group sends the empty member no heartbeats.
         world.runFor(Duration.ofSeconds(10));
         leaving.forEach(nodes::start);
         runForUpTo(5);
         first.forEach(nodes::start);
         runForUpTo(20);
-        users.setIdle(false);
-        users.checkService(without(members, first));
+        clients.setIdle(false);
+        clients.checkService(without(members, first));
         leaving.forEach(nodes::wipe);
     }
 
@@ -406,14 +382,14 @@ final class SimulatedOperator {
     private void restartFromDivergentSnapshot() {
         List<NodeId> followers = some(without(members, List.of(commands.leaderOf(groups.get(0)))), 2);
         NodeId corrupted = followers.get(0);
-        users.setIdle(true);
+        clients.setIdle(true);
         nodes.kill(followers.get(1));
-        users.checkService(members);
-        users.corrupt(corrupted, members);
+        clients.checkService(members);
+        workload.corrupt(corrupted);
         runForUpTo(10);
         nodes.tell(
                 corrupted,
-                OperatorInvariants.FIRST_GROUP,
+                new GroupId(groups.get(0)),
                 new ReplicaInput.TakeSnapshot(nodes.system().system().ignoreRef()));
         world.runFor(DOWNTIME);
         nodes.kill(corrupted);
@@ -425,9 +401,9 @@ final class SimulatedOperator {
                 "A replica's divergent state was not repaired while the group was idle",
                 () -> stateDigest(corrupted).equals(stateDigest(followers.get(1))),
                 this::statuses);
-        users.checkRead(corrupted);
-        users.checkService(members);
-        users.setIdle(false);
+        clients.checkProxies(corrupted);
+        clients.checkService(members);
+        clients.setIdle(false);
     }
 
     private Optional<String> stateDigest(NodeId node) {
@@ -493,7 +469,7 @@ final class SimulatedOperator {
     }
 
     private List<NodeId> oldNodes() {
-        return others().stream().filter(invariants::isForeign).toList();
+        return others().stream().filter(histories::isForeign).toList();
     }
 
     private List<NodeId> some(List<NodeId> candidates, int count) {

@@ -3,34 +3,26 @@ package org.uitto.laboratory.simulate.cluster;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
-import org.uitto.entity.internal.rebuild.RebuiltState;
-import org.uitto.laboratory.simulate.cluster.HashChain.State;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.cluster.SimulatedCluster;
-import org.uitto.testkit.internal.invariants.CommandInvariants;
 
 /**
  * Checks the ownership of slices against the committed logs of all groups. Only a committed event can change it, and each
  * is checked in the step that commits it, so the invariants hold at every step.
  */
-final class SplitInvariants {
+public final class SplitInvariants {
 
     private final World world;
-    private final SimulatedCluster cluster;
-    private final Violations violations;
-    private final EntityHistories histories;
-    private final CommandInvariants commands;
+    private final EntityCluster cluster;
     private final int initialGroups;
 
     /** By number. */
@@ -38,56 +30,42 @@ final class SplitInvariants {
 
     private final List<Split> splits = new ArrayList<>();
     private final List<Consumer<Stage>> listeners = new ArrayList<>();
-    private Stage stage = Stage.NO_SPLIT;
+    private final List<BiConsumer<CommittedGroup, EntityEvent>> eventListeners = new ArrayList<>();
+private Stage stage = Stage.NO_SPLIT;
 
-    SplitInvariants(SimulatedCluster cluster, ClusterSetup setup) {
+    SplitInvariants(EntityCluster cluster) {
+ClusterSetup setup = cluster.setup();
         this.world = cluster.world();
         this.cluster = cluster;
-        this.violations = new Violations(world);
-        this.histories = new EntityHistories(violations);
-        this.commands = new CommandInvariants(
-                world,
-                cluster.system().system(),
-                setup.machines(),
-                setup.proxy().giveUpAfter(),
-                SplitClients.TIMEOUT);
+        
         this.initialGroups = setup.groups();
-        for (EntityGroup initial : layout().groups(HashChain.KEY)) {
+        for (EntityGroup initial : layout().groups(cluster.key())) {
             CommittedGroup group = addGroup(setup.members());
             group.slices().or(CommittedGroup.slicesOf(initial));
-            group.expect(0, Map.of());
+            group.recordOwnership();
         }
     }
 
     private CommittedGroup addGroup(List<NodeId> members) {
-        CommittedGroup group = new CommittedGroup(groups.size(), members, cluster, violations, this::onCommitted);
+        CommittedGroup group = new CommittedGroup(groups.size(), members, cluster, this::onCommitted);
         groups.add(group);
         return group;
     }
 
-    EntityHistories histories() {
-        return histories;
-    }
 
-    CommandInvariants commands() {
-        return commands;
-    }
 
-    Violations violations() {
-        return violations;
-    }
 
     /** Returns the committed layout. */
-    GroupLayout layout() {
+    public GroupLayout layout() {
         return new GroupLayout(initialGroups, splits);
     }
 
     /** Returns all groups, including those of cancelled splits. */
-    List<CommittedGroup> groups() {
+    public List<CommittedGroup> groups() {
         return groups;
     }
 
-    CommittedGroup group(GroupId id) {
+    public CommittedGroup group(GroupId id) {
         return groups.stream()
                 .filter(group -> group.id().equals(id))
                 .findFirst()
@@ -117,37 +95,33 @@ final class SplitInvariants {
         listeners.add(listener);
     }
 
-    private void onCommitted(CommittedGroup group, EntityEvent event) {
-        Map<String, State> entities = group.entities();
+    /** Adds a listener for each committed event. The slices of the groups already reflect it. */
+    public void onEvent(BiConsumer<CommittedGroup, EntityEvent> listener) { eventListeners.add(listener); }
+
+private void onCommitted(CommittedGroup group, EntityEvent event) {
+        
         if (event instanceof EntityEvent.SplitUpdated updated) {
             onUpdate(updated.split());
         } else if (event instanceof EntityEvent.SlicesMoved cut) {
-            onCut(group, cut, entities);
+            onCut(group, cut);
         } else if (event instanceof EntityEvent.SlicesReleased released) {
             CommittedGroup heir = groups.get(released.group());
-            violations.require(
+            cluster.require(
                     heir.isStateDurable(), "A handover was released before a quorum had a snapshot", group, heir);
         } else if (isErasure(event)) {
-            violations.require(
-                    group.hasEverOwned(HashChain.KEY.sliceOf(event.entityId())),
+            cluster.require(
+                    group.hasEverOwned(cluster.key().sliceOf(event.entityId())),
                     "A group committed an erasure for a slice that it has never owned",
                     group,
                     event);
         } else if (!event.entityId().isEmpty()) {
-            violations.require(
-                    group.slices().get(HashChain.KEY.sliceOf(event.entityId())),
+            cluster.require(
+                    group.slices().get(cluster.key().sliceOf(event.entityId())),
                     "A group committed an event for a slice that it does not own",
                     group,
                     event);
-            if (event instanceof EntityEvent.Happened happened && !RebuiltState.isIn(event)) {
-                entities.put(
-                        event.entityId(),
-                        histories.onCommitted(event.entityId(), happened.event(HashChain.Event.class)));
-            } else if (event instanceof EntityEvent.Deleted) {
-                entities.remove(event.entityId());
             }
-        }
-        group.expect(group.index(), entities);
+eventListeners.forEach(listener -> listener.accept(group, event));
         if (event.entityId().isEmpty()) {
             world.trace().add(TimeUnit.NANOSECONDS.toMillis(world.nowNanos()) + " ms: " + group + " commits " + event);
             checkOwners(event);
@@ -161,7 +135,7 @@ final class SplitInvariants {
 
     private void onUpdate(Split split) {
         if (split.number() == groups.size()) {
-            violations.require(stage == Stage.NO_SPLIT, "Two splits are pending", splits, split);
+            cluster.require(stage == Stage.NO_SPLIT, "Two splits are pending", splits, split);
             splits.add(split);
             addGroup(split.members().keySet().stream().map(NodeId::new).toList());
         } else {
@@ -171,17 +145,14 @@ final class SplitInvariants {
     }
 
     /** The parent gives up the slices of the cut. The new group takes those of the layout, with which the nodes start it. */
-    private void onCut(CommittedGroup parent, EntityEvent.SlicesMoved cut, Map<String, State> entities) {
+    private void onCut(CommittedGroup parent, EntityEvent.SlicesMoved cut) {
         Split split = splits.get(cut.group() - initialGroups);
         CommittedGroup heir = groups.get(cut.group());
         parent.slices().clear(cut.firstSlice(), cut.endSlice());
         if (split.isEffective()) {
             heir.slices().set(split.firstSlice(), split.endSlice());
         }
-        Map<String, State> moved = new TreeMap<>(entities);
-        entities.keySet().removeIf(id -> !parent.slices().get(HashChain.KEY.sliceOf(id)));
-        moved.keySet().removeAll(entities.keySet());
-        heir.expect(0, moved);
+        heir.recordOwnership();
         enter(Stage.MOVED);
     }
 
@@ -193,14 +164,14 @@ final class SplitInvariants {
     private void checkOwners(EntityEvent event) {
         BitSet owned = new BitSet();
         for (CommittedGroup group : groups) {
-            violations.require(!owned.intersects(group.slices()), "A slice has two owners", group, event);
+            cluster.require(!owned.intersects(group.slices()), "A slice has two owners", group, event);
             owned.or(group.slices());
         }
-        violations.require(
+        cluster.require(
                 owned.cardinality() == EntityTypeKey.SLICES, "A slice has no owner", owned.nextClearBit(0), event);
         if (stage != Stage.CUTTING) { // In this stage only, the layout is ahead of the parent.
-            for (EntityGroup routed : layout().groups(HashChain.KEY)) {
-                violations.require(
+            for (EntityGroup routed : layout().groups(cluster.key())) {
+                cluster.require(
                         group(new GroupId(routed.name())).slices().equals(CommittedGroup.slicesOf(routed)),
                         "The layout routes slices to a group that does not own them",
                         routed,

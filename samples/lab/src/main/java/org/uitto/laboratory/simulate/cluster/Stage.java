@@ -1,7 +1,7 @@
 package org.uitto.laboratory.simulate.cluster;
 
 /** The progress of the latest split, by the committed logs: its {@link Split.Phase}, and what the parent has done in it. */
-enum Stage {
+public enum Stage {
     NO_SPLIT,
     PLANNED,
     CUTTING,

@@ -1,4 +1,4 @@
-/** The simulation of a cluster that hosts entities: splits under faults, and the actions of an operator. */
+/** The simulated cluster that hosts entities, with its clients, faults and operator. A workload supplies the entity and its checkers. */
 @NullMarked
 package org.uitto.laboratory.simulate.cluster;
 

@@ -15,7 +15,6 @@ import org.apache.pekko.pattern.StatusReply;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.laboratory.simulate.program.Program.Feature;
-import org.uitto.laboratory.simulate.program.Program.Operation;
 import org.uitto.laboratory.simulate.program.ReferenceModel.Event;
 import org.uitto.laboratory.simulate.program.ReferenceModel.Message;
 import org.uitto.laboratory.simulate.program.ReferenceModel.Outcome;
@@ -33,6 +32,7 @@ final class HistoryChecker {
     private static final Action READ = Action.of(Kind.GET, 0);
 
     private final Program program;
+private final boolean isFailureFree;
     private final List<Request> requests;
     private final Set<String> deleted;
     private final Map<String, Long> erasedNanos;
@@ -51,8 +51,8 @@ final class HistoryChecker {
 
     private final Map<String, List<Message>> received = new TreeMap<>();
 
-    HistoryChecker(Program program, List<Request> requests, Set<String> deleted, Map<String, Long> erasedNanos) {
-        this.program = program;
+    HistoryChecker(Program program, boolean isFailureFree, List<Request> requests, Set<String> deleted, Map<String, Long> erasedNanos) {
+        this.program = program; this.isFailureFree = isFailureFree;
         this.requests = requests;
         this.deleted = deleted;
         this.erasedNanos = erasedNanos;
@@ -89,7 +89,7 @@ final class HistoryChecker {
         ReferenceModel model = new ReferenceModel(program, entityId);
         List<View> history = new ArrayList<>(List.of(model.view(READ)));
         states.put(entityId, history);
-        Map<Integer, Request> latestBySender = new HashMap<>();
+        Map<String, Request> latestBySender = new HashMap<>();
         for (int next = 0; next < events.size(); history.add(model.view(READ))) {
             if (events.get(next) instanceof Happened happened) {
                 Entry entry = entryOf(happened.event());
@@ -147,14 +147,14 @@ final class HistoryChecker {
     }
 
     private void record(Map<String, List<Message>> messages, Message message) {
-        if (!mayBeErased(requestOf(message.id(), 0))) {
+        if (!mayLackMessages(requestOf(message.id(), 0))) {
             String channel = message.sender() + " to " + message.receiver();
             messages.computeIfAbsent(channel, first -> new ArrayList<>()).add(message);
         }
     }
 
     private void onHandled(
-            String entityId, Action action, Outcome outcome, int position, Map<Integer, Request> latestBySender) {
+            String entityId, Action action, Outcome outcome, int position, Map<String, Request> latestBySender) {
         if (action.kind() == Kind.RING || action.kind() == Kind.ACKNOWLEDGE) {
             return;
         }
@@ -162,9 +162,9 @@ final class HistoryChecker {
         if (action.kind() == Kind.RECEIVE) {
             List<View> replies = request.messageReplies;
             boolean isRight =
-                    replies.equals(List.of(outcome.reply())) || (replies.isEmpty() && !program.isFailureFree());
+                    replies.equals(List.of(outcome.reply())) || (replies.isEmpty() && !isFailureFree);
             require(
-                    isRight || mayBeErased(request) || program.has(Operation.RESTORE),
+                    isRight || mayLackMessages(request) || request.mayRepeatMessages,
                     "The reply to a message is wrong",
                     outcome.reply(),
                     replies);
@@ -263,7 +263,7 @@ final class HistoryChecker {
         if (isStashFull || failure instanceof ReplicationException.Rejected) {
             return isStashFull || kind == Kind.FAIL || mayDropStash(request);
         }
-        boolean mayLoseReply = !program.isFailureFree() || kind == Kind.DEFER;
+        boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;
         return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
     }
 
@@ -282,9 +282,9 @@ final class HistoryChecker {
         return request.mayBeUndone || request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L);
     }
 
-    /** Returns whether an erasure may have discarded the messages that {@code request} caused, or their events. */
-    private boolean mayBeErased(Request request) {
-        return request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L)
+    /** Returns whether an erasure or a recovery may have discarded the messages that {@code request} caused, or their events. */
+    private boolean mayLackMessages(Request request) {
+        return request.mayLoseMessages || request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L)
                 || request.sentNanos <= erasedNanos.getOrDefault(request.action.peer(), -1L);
     }
 

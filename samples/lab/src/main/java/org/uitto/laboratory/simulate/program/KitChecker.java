@@ -45,7 +45,7 @@ final class KitChecker {
         this.system = system;
         this.random = world.random("kits");
         this.generator = new CommandGenerator(program, random);
-        this.replyTo = ProgramSimulation.observer(system, "kit-replies", replies::add);
+        this.replyTo = ProgramWorkload.observer(system, "kit-replies", replies::add);
         this.cart = new Cart(program, Release.of(system), ENTITY_ID, replyTo, () -> false, null);
     }
 

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.testkit.SeededRandom;
 
 /**
  * The application and the operations that a seed has chosen.
  *
- * @param groupCount the initial number of groups
  * @param settings the limits and other settings, as lines of HOCON
  * @param operations the operations, in the order in which they start
  */
@@ -17,7 +17,7 @@ record Program(
         Style style,
         StateKind state,
         Set<Feature> features,
-        int groupCount,
+        
         List<String> settings,
         List<Operation> operations) {
 
@@ -60,8 +60,7 @@ record Program(
         /** The handler of messages throws for some time. */
         FAILING_RECEIVER(0.3),
         KEYS(0.5),
-        DISK_STORE(0.4),
-        FAULTS(0.4),
+        
 
         /** The entity type has the views of {@link CartView}. */
         VIEWS(0.5),
@@ -76,25 +75,13 @@ record Program(
         }
     }
 
-    /** The operations that run concurrently with commands. */
-    enum Operation {
-        REBUILD,
-        IMPORT,
-        SPLIT,
-        ERASE,
-        CHANGE_STORE,
-        RESTORE,
-        UPDATE,
-        /** The cluster starts with protocol version 4, and agrees on the present one. */
-        UPGRADE
-    }
 
-    static Program generate(SeededRandom random) {
+    static Program generate(SeededRandom random, List<Operation> operations) {
         Style style = anyOf(random, Style.REPLICATED, Style.EVENT_SOURCED, Style.EVENT_SOURCED, Style.DURABLE_STATE);
         StateKind state = random.chance(0.3) ? StateKind.MUTABLE : anyOf(random, StateKind.values());
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature feature : Feature.values()) {
-            if (feature.compareTo(Feature.VIEWS) < 0 && random.chance(feature.probability)) {
+            if ( random.chance(feature.probability)) {
                 features.add(feature);
             }
         }
@@ -102,32 +89,12 @@ record Program(
             features.remove(Feature.ADAPTERS);
             state = state == StateKind.NULL ? StateKind.IMMUTABLE : state;
         }
-        List<Operation> operations = new ArrayList<>();
-        for (int left = random.below(4); left > 0; left--) {
-            operations.add(random.chance(0.2) ? Operation.REBUILD : anyOf(random, Operation.values()));
-        }
+        
         if (operations.contains(Operation.UPGRADE) && operations.contains(Operation.UPDATE)) {
             features.remove(Feature.KEYS); // In version 4, a repeat with changed classes is a different command.
         }
-        int groupCount = random.chance(0.7) ? 1 : 2;
-        List<String> settings = settings(random, features);
-        // Only such a program keeps old versions of its state on disk. Independent choices would rarely update one.
-        boolean keepsOldStates = features.contains(Feature.DISK_STORE)
-                && !features.contains(Feature.ADAPTERS)
-                && style != Style.DURABLE_STATE
-                && state != StateKind.MUTABLE;
-        if (keepsOldStates && !operations.contains(Operation.UPGRADE) && random.chance(0.6)) {
-            operations.add(0, Operation.UPDATE);
-        }
-        if (random.chance(Feature.VIEWS.probability)) { // Last, so that the seeds in tests keep their other choices.
-            features.add(Feature.VIEWS);
-        }
-        if (random.chance(Feature.NO_IDS.probability)
-                && !features.contains(Feature.JACKSON)
-                && !operations.contains(Operation.UPGRADE)) {
-            features.add(Feature.NO_IDS);
-        }
-        return new Program(style, state, features, groupCount, settings, operations);
+        if (features.contains(Feature.JACKSON) || operations.contains(Operation.UPGRADE)) { features.remove(Feature.NO_IDS); }
+return new Program(style, state, features, settings(random, features), operations);
     }
 
     private static List<String> settings(SeededRandom random, Set<Feature> features) {
@@ -136,7 +103,7 @@ record Program(
                 "pekko.cluster.sharding.remember-entities = on",
                 "pekko.cluster.sharding.passivate-idle-entity-after = " + random.between(100, 1_000) + " ms",
                 "uitto.entities.awake = " + random.between(1, 2),
-                "uitto.snapshot.retained-log-bytes = " + random.between(1, 2_000),
+                
                 "uitto.messages.max-outbox-messages = " + random.between(1, 4),
                 "uitto.messages.max-inbox-bytes = " + random.between(500, 4_000)));
         if (!features.contains(Feature.FAILING_RECEIVER)) { // Otherwise its messages would be parked.
@@ -159,10 +126,4 @@ record Program(
         return operations.contains(operation);
     }
 
-    /** Returns whether nothing can lose a command or its reply. */
-    boolean isFailureFree() {
-        return !has(Feature.FAULTS)
-                && EnumSet.of(Operation.REBUILD, Operation.IMPORT, Operation.SPLIT, Operation.UPGRADE)
-                        .containsAll(operations);
-    }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
+import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.program.Program.Feature;
-import org.uitto.laboratory.simulate.program.Program.Operation;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Command;
 import org.uitto.laboratory.simulate.program.Values.Entry;
@@ -81,8 +81,7 @@ enum Release {
     SimulationConfig config(Program program) {
         StringBuilder text = new StringBuilder(SETTINGS + SETTING + " = " + name() + "\n");
         program.settings().forEach(setting -> text.append(setting).append('\n'));
-        text.append("uitto.entities.store = " + (program.has(Feature.DISK_STORE) ? "disk\n" : "heap\n"));
-        text.append(program.has(Operation.UPGRADE) ? "uitto.raft.initial-protocol-version = 4\n" : "");
+        
         text.append("pekko.actor.serialization-bindings.\"" + Values.Value.class.getName() + "\" = ");
         if (program.has(Feature.JACKSON)) {
             text.append("program\npekko.actor.serializers.program = \"" + JsonSerializer.class.getName() + "\"");

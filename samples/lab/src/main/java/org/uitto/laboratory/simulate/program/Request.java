@@ -15,8 +15,8 @@ final class Request {
     final Action action;
     final long sentNanos;
 
-    /** The number of the client process that sent it first; 0 for an imported event. */
-    final int sender;
+    /** The process that sent it first; empty for an imported event. */
+final String sender;
 
     /** The outcomes of its attempts. Only a request with an idempotency key has several. */
     final List<StatusReply<View>> replies = new ArrayList<>();
@@ -32,18 +32,22 @@ final class Request {
     /** Whether a different command was sent with the same key. */
     boolean sharesKey;
 
-    /** Whether its sender was restarted while it was in progress. */
+    /** Whether a crash or a pause of its sender may explain a timeout. */
     boolean isAbandoned;
 
-    /** Whether a restore may have undone it. */
-    boolean mayBeUndone;
+    /** Whether a restore or a recovery may have undone it. */
+boolean mayBeUndone;
+/** Whether a recovery may have undone only one side of its messages. */
+boolean mayLoseMessages;
+/** Whether its messages may have been handled in several histories. */
+boolean mayRepeatMessages;
 
-    /** The time of the first reply, and that of the latest outcome. */
+    /** The time of the first reply. */
     long repliedNanos = Long.MAX_VALUE;
 
-    long endedNanos = Long.MAX_VALUE;
+    
 
-    Request(String entityId, Action action, long sentNanos, int sender) {
+    Request(String entityId, Action action, long sentNanos, String sender) {
         this.entityId = entityId;
         this.action = action;
         this.sentNanos = sentNanos;

@@ -17,9 +17,12 @@ import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
+import org.uitto.laboratory.simulate.cluster.Draws;
+import org.uitto.laboratory.simulate.cluster.EntityCluster;
+import org.uitto.laboratory.simulate.cluster.EntityProcess;
+import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.program.CartView.Row;
 import org.uitto.laboratory.simulate.program.Program.Feature;
-import org.uitto.laboratory.simulate.program.Program.Operation;
 import org.uitto.laboratory.simulate.program.Values.Entry;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.log.NodeId;
@@ -27,12 +30,12 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
-import org.uitto.testkit.internal.cluster.EntityTypesCluster;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Queries the views during a run, from the client and the nodes, and compares each answer with the states of the {@link ReferenceModel}. */
 final class ViewChecker {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int MAX_QUERIES = 150;
+    
     private static final long ANY_BUCKET = -1;
 
     private static final Comparator<Row> ORDER =
@@ -68,42 +71,25 @@ final class ViewChecker {
     /** The rows of all pages, and the count that was requested after them. */
     private record Result(List<Row> rows, long count) {}
 
-    /** @param sender the number of the client's process */
-    private record Answer(Query query, int sender, long sentNanos, long endedNanos, Result result) {}
+    
+    private record Answer(Query query, String sender, long sentNanos, long endedNanos, Result result) {}
 
     private final Program program;
-    private final EntityTypesCluster cluster;
-    private final ProgramClient client;
+    private final EntityCluster cluster;
+    
     private final World world;
     private final SeededRandom random;
     private final List<Answer> answers = new ArrayList<>();
-    private int queryCount;
-    private boolean isStopped;
+    
 
-    ViewChecker(Program program, EntityTypesCluster cluster, ProgramClient client) {
+    ViewChecker(Program program, EntityCluster cluster) {
         this.program = program;
         this.cluster = cluster;
-        this.client = client;
+        
         this.world = cluster.world();
         this.random = world.random("views");
     }
 
-    /** Sends queries until {@link #checkFinalStates}. */
-    void start() {
-        if (program.has(Feature.VIEWS) && !isStopped && queryCount++ < MAX_QUERIES) {
-            NodeId machine = random.chance(0.6)
-                    ? EntityTypesCluster.CLIENT
-                    : cluster.nodes().get(random.below(cluster.nodes().size()));
-            List<CartView> views =
-                    CartView.of(program, Release.of(cluster.systemOf(machine).system()));
-            Level level = machine.equals(EntityTypesCluster.CLIENT)
-                    ? Program.anyOf(random, Level.values())
-                    : Program.anyOf(random, Level.LINEARIZABLE, Level.LOCAL);
-            Query query = generate(views.get(random.below(views.size())), level);
-            world.node(machine).execute(() -> send(query));
-            world.after(Duration.ofMillis(random.between(1, 300)), this::start);
-        }
-    }
 
     private Query generate(CartView view, Level level) {
         long bucket = random.chance(0.5) ? ANY_BUCKET : random.below(3);
@@ -112,13 +98,15 @@ final class ViewChecker {
         return new Query(view, bucket, bound, random.chance(0.5), pageSize, level);
     }
 
-    private void send(Query query) {
+    /** Sends a random query. */
+void send(EntityProcess process) {
+Query query = generate(Draws.any(random, CartView.of(program, Release.of(process.process().system()))), Program.anyOf(random, Level.values()));
         long sentNanos = world.nowNanos();
-        int sender = client.processNumber();
-        run(query).whenComplete((result, thrown) -> {
+        String sender = process.process().toString();
+        run(process, query).whenComplete((result, thrown) -> {
             if (thrown == null) {
                 answers.add(new Answer(query, sender, sentNanos, world.nowNanos(), result));
-            } else if (!isAllowed(StageFailures.causeOf(thrown))) {
+            } else if (process.process().isAlive() && !isAllowed(StageFailures.causeOf(thrown))) {
                 world.fail(new AssertionError("A query failed: " + query + ": " + thrown, thrown));
             }
         });
@@ -130,14 +118,15 @@ final class ViewChecker {
             return unavailable.isBuilding()
                     || (mayLackView && !String.valueOf(failure.getMessage()).contains("is disabled"));
         }
-        return !program.isFailureFree()
+        if (!cluster.checksLogs() && String.valueOf(failure.getMessage()).contains("take a new token")) { return true; }
+return !cluster.isFailureFree()
                 && (failure instanceof TimeoutException
                         || (failure instanceof ReplicationException
                                 && !(failure instanceof ReplicationException.Rejected)));
     }
 
-    private CompletionStage<Result> run(Query query) {
-        SimulatedEntityType<?> type = cluster.typeOnRunningNode(Cart.KEY);
+    private CompletionStage<Result> run(EntityProcess process, Query query) {
+        SimulatedEntityType<?> type = process.entities();
         CompletionStage<Consistency> level = switch (query.level) {
             case LINEARIZABLE -> CompletableFuture.completedFuture(Consistency.linearizable());
             case LEASE -> CompletableFuture.completedFuture(Consistency.lease());
@@ -179,46 +168,42 @@ final class ViewChecker {
     }
 
     /** Requires that each view has exactly the rows of the final states, and that no node reports a changed function. */
-    void checkFinalStates(Map<String, View> states, ProgramOperator operator) {
-        isStopped = true;
-        for (CartView view : CartView.of(program, Release.of(client.system()))) {
+    void checkFinalStates(Map<String, View> states) {
+EntityProcess operator = cluster.commands().process();
+        for (CartView view : CartView.of(program, Release.of(operator.process().system()))) {
             for (Query query : List.of(
                     new Query(view, ANY_BUCKET, 0, false, 2, Level.LINEARIZABLE), generate(view, Level.LEASE))) {
                 List<Row> expected = states.entrySet().stream()
                         .flatMap(state -> query.rowsOf(state.getKey(), state.getValue()).stream())
                         .sorted(query.order())
                         .toList();
-                Result result = operator.await(operator.retry("A query", () -> run(query)));
+                Result result = cluster.retry("A query keeps failing", () -> run(operator, query));
                 requireEqual("A view is wrong", new Result(expected, expected.size()), result, query);
             }
         }
-        for (NodeId node : program.has(Feature.VIEWS) ? cluster.nodes() : List.<NodeId>of()) {
-            var views = operator.await(operator.retry(
-                            "A status",
-                            () -> cluster.client()
-                                    .operations()
-                                    .status(Cart.KEY.group(), EntityTypesCluster.addressOf(node), TIMEOUT)))
-                    .views();
+        String group = cluster.commands().groups().get(0);
+for (NodeId node : cluster.commands().configurationOf(group).members().keySet()) {
+var views = cluster.retry("A member has no status", () -> operator.operations().status(group, SimulatedCluster.addressOf(node), TIMEOUT)).views();
             require(views.stream().allMatch(view -> view.problem().isEmpty()), "A view has a problem", node, views);
         }
     }
 
     /** Requires that each entity's part of each answer is that of a state which the entity had during the query. */
-    void checkAnswers(HistoryChecker history, ProgramOperator operator, Iterable<String> entityIds) {
-        boolean mayHaveNone = !program.has(Feature.VIEWS) || !program.isFailureFree() || program.has(Operation.UPGRADE);
+    void checkAnswers(HistoryChecker history, Map<String, Long> erasures, long validFromNanos, Iterable<String> entityIds) {
+        boolean mayHaveNone = !program.has(Feature.VIEWS) || !cluster.isFailureFree() || program.has(Operation.UPGRADE);
         require(mayHaveNone || !answers.isEmpty(), "No query was answered");
         for (Answer answer : answers) {
             Query query = answer.query;
             List<Row> rows = answer.result.rows;
             requireEqual(
                     "Rows are out of order", rows.stream().sorted(query.order()).toList(), rows, answer);
-            if (operator.mayHaveUndone(answer.sentNanos, answer.endedNanos)) {
+            if (answer.sentNanos <= validFromNanos) {
                 continue;
             }
             long minCount = 0;
             long maxCount = 0;
             for (String id : entityIds) {
-                long erasedNanos = operator.erasedNanos.getOrDefault(id, -1L);
+                long erasedNanos = erasures.getOrDefault(id, -1L);
                 if (erasedNanos >= 0 && (answer.sentNanos <= erasedNanos || query.level.compareTo(Level.LEASE) > 0)) {
                     maxCount += 2; // Its states are unknown.
                     continue;
@@ -233,11 +218,12 @@ final class ViewChecker {
             }
             require(answer.result.count >= minCount && answer.result.count <= maxCount, "A count is wrong", answer);
         }
+answers.clear();
     }
 
     /** A token covers the replies to its own process. */
     private static boolean isCovered(Request write, Answer answer) {
-        boolean isInToken = write.sender == answer.sender;
+        boolean isInToken = write.sender.equals(answer.sender);
         Level level = answer.query.level;
         return write.repliedNanos < answer.sentNanos && level != Level.LOCAL && (level != Level.TOKEN || isInToken);
     }

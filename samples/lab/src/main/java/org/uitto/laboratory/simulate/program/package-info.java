@@ -1,4 +1,4 @@
-/** The simulation in which a seed generates the entity, its limits and the operations, and a reference model gives the expected results. */
+/** The workload in which a seed generates the entity, its limits and its releases, and a reference model gives the expected results. */
 @NullMarked
 package org.uitto.laboratory.simulate.program;
 

@@ -26,8 +26,7 @@ class HistoryCheckerTest {
     private static final Program PROGRAM = new Program(
             Program.Style.EVENT_SOURCED,
             Program.StateKind.IMMUTABLE,
-            Set.of(Feature.STASH, Feature.STOP, Feature.FAULTS),
-            1,
+            Set.of(Feature.STASH, Feature.STOP),
             List.of(),
             List.of());
 
@@ -37,7 +36,7 @@ class HistoryCheckerTest {
 
     private Request send(Kind kind) {
         long id = requests.size() + 1L;
-        Request request = new Request(ID, new Action(kind, id, 500, false, ID, List.of(id), ""), 10 * id, 1);
+        Request request = new Request(ID, new Action(kind, id, 500, false, ID, List.of(id), ""), 10 * id, "c1");
         request.attemptCount = 1;
         requests.add(request);
         return request;
@@ -58,7 +57,7 @@ class HistoryCheckerTest {
     }
 
     private void check() {
-        new HistoryChecker(PROGRAM, requests, Set.of(), Map.of())
+        new HistoryChecker(PROGRAM, false, requests, Set.of(), Map.of())
                 .check(stream, Map.of(ID, entity.view(Action.of(Kind.GET, 0))));
     }
 
@@ -136,7 +135,7 @@ class HistoryCheckerTest {
 
     private void sendUndoneStop(String entityId) {
         Request stop =
-                new Request(entityId, new Action(Kind.ADD, requests.size() + 1L, 0, true, "", List.of(), ""), 0, 1);
+                new Request(entityId, new Action(Kind.ADD, requests.size() + 1L, 0, true, "", List.of(), ""), 0, "c1");
         stop.mayBeUndone = true;
         requests.add(stop);
     }

@@ -1,4 +1,4 @@
-package org.uitto.laboratory.simulate.cluster;
+package org.uitto.laboratory.simulate.chain;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.uitto.laboratory.simulate.cluster.HashChain.Event;
-import org.uitto.laboratory.simulate.cluster.HashChain.Rule;
-import org.uitto.laboratory.simulate.cluster.HashChain.State;
-import org.uitto.laboratory.simulate.cluster.HashChain.Version;
+import org.uitto.laboratory.simulate.chain.HashChain.Event;
+import org.uitto.laboratory.simulate.chain.HashChain.Rule;
+import org.uitto.laboratory.simulate.chain.HashChain.State;
+import org.uitto.laboratory.simulate.chain.HashChain.Version;
+import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.replicated.Consistency;
 
 /** The committed events of every entity, from whichever group, and the checks of commands and replies against them. */
@@ -45,12 +46,12 @@ final class EntityHistories {
         private int acknowledgedCount;
     }
 
-    private final Violations violations;
+    private final EntityCluster cluster;
     private final Map<String, History> histories = new TreeMap<>();
     private final List<SentCommand> commands = new ArrayList<>();
 
-    EntityHistories(Violations violations) {
-        this.violations = violations;
+    EntityHistories(EntityCluster cluster) {
+        this.cluster = cluster;
     }
 
     private History of(String entityId) {
@@ -66,7 +67,7 @@ final class EntityHistories {
     /** Checks a committed event, and returns the state after it. */
     State onCommitted(String entityId, Event event) {
         History history = of(entityId);
-        violations.require(
+        cluster.require(
                 event.previous().equals(history.state.version()),
                 "A command was handled on a state that is not the entity's latest",
                 entityId,
@@ -76,17 +77,17 @@ final class EntityHistories {
         history.state = history.state.after(event);
         history.versions.add(history.state.version());
         if (event instanceof Event.Expired) {
-            violations.require(isPending, "A timer fired that was not pending", entityId, event);
+            cluster.require(isPending, "A timer fired that was not pending", entityId, event);
             return history.state;
         } else if (event instanceof Event.Noted) {
-            return history.state; // OperatorInvariants checks these commands.
+            return history.state; // LedgerChecker checks these commands.
         }
         SentCommand command = commands.get(event.id());
-        violations.require(command.result == null, "A command took effect twice", entityId, event);
-        violations.require(!command.isRefused, "A command took effect after it was refused", entityId, event);
+        cluster.require(command.result == null, "A command took effect twice", entityId, event);
+        cluster.require(!command.isRefused, "A command took effect after it was refused", entityId, event);
         command.result = history.state.version();
         Integer before = history.lastCommandBySender.put(command.sender, event.id());
-        violations.require(
+        cluster.require(
                 before == null || before <= event.id(),
                 "The commands of one sender took effect out of order",
                 command.sender,
@@ -99,13 +100,13 @@ final class EntityHistories {
     void onReply(int id, Version reply) {
         SentCommand command = commands.get(id);
         command.isRefused = command.result == null;
-        violations.require(
+        cluster.require(
                 command.isRefused ? !command.rule.accepts(id, reply) : reply.equals(command.result),
                 "A reply is not that of the command's committed event",
                 id,
                 reply);
         Integer before = of(command.entityId).lastReplyBySender.put(command.sender, reply.count());
-        violations.require(
+        cluster.require(
                 before == null || before <= reply.count(),
                 "A command saw an older state than the previous one of its sender",
                 id,
@@ -117,7 +118,7 @@ final class EntityHistories {
     void onNoReply(int id) {
         SentCommand command = commands.get(id);
         command.isRefused = command.result == null;
-        violations.require(
+        cluster.require(
                 !command.isRefused
                         || of(command.entityId).versions.stream()
                                 .skip(command.minCount)
@@ -131,19 +132,19 @@ final class EntityHistories {
     void onRefused(int id, Throwable reason) {
         SentCommand command = commands.get(id);
         command.isRefused = true;
-        violations.require(command.result == null, "A command was refused after it took effect", id, reason);
+        cluster.require(command.result == null, "A command was refused after it took effect", id, reason);
     }
 
     /** Checks that a read has returned a committed version with at least {@code minCount} events. */
     void onRead(String entityId, Consistency consistency, int minCount, Version reply) {
         List<Version> versions = of(entityId).versions;
-        violations.require(
+        cluster.require(
                 reply.count() < versions.size() && versions.get(reply.count()).equals(reply),
                 "A read returned a state that was never committed",
                 entityId,
                 consistency,
                 reply);
-        violations.require(reply.count() >= minCount, "A read is stale", entityId, consistency, reply, minCount);
+        cluster.require(reply.count() >= minCount, "A read is stale", entityId, consistency, reply, minCount);
         if (consistency instanceof Consistency.Linearizable || consistency instanceof Consistency.Lease) {
             onAcknowledged(entityId, reply);
         }

@@ -1,4 +1,4 @@
-package org.uitto.laboratory.simulate.cluster;
+package org.uitto.laboratory.simulate.chain;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,26 +7,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.uitto.entity.ShardingEnvelope;
-import org.uitto.entity.Split;
-import org.uitto.laboratory.simulate.cluster.HashChain.Command;
-import org.uitto.laboratory.simulate.cluster.HashChain.Rule;
-import org.uitto.laboratory.simulate.cluster.HashChain.Version;
-import org.uitto.log.NodeId;
+import org.uitto.laboratory.simulate.chain.HashChain.Command;
+import org.uitto.laboratory.simulate.chain.HashChain.Rule;
+import org.uitto.laboratory.simulate.chain.HashChain.Version;
+import org.uitto.laboratory.simulate.cluster.Clients;
+import org.uitto.laboratory.simulate.cluster.Draws;
+import org.uitto.laboratory.simulate.cluster.EntityCluster;
+import org.uitto.laboratory.simulate.cluster.EntityProcess;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
+import org.uitto.testkit.internal.invariants.CommandInvariants;
 import org.uitto.testkit.internal.invariants.CommandInvariants.Result;
 
-/**
- * Sends commands and reads from all nodes, and checks their outcomes. The load is light between splits, and dense at the
- * start of each stage.
- */
-final class SplitClients {
+/** Sends the commands and reads of the first phase, and checks their outcomes against the committed logs. */
+final class ChainRequests {
 
     /** Longer than any fault, so that a request that times out was lost by Uitto. */
     static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -34,19 +32,14 @@ final class SplitClients {
     /** The longest wait of a command in a run without faults. */
     private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
-    /** Bounds the cost of a run in which a fault lasts long. */
-    private static final int MAX_BACKGROUND_BURSTS = 12;
+    
 
     private final EntityCluster cluster;
     private final World world;
     private final EntityHistories histories;
-    private final Violations violations;
+    private final CommandInvariants commands;
     private final SeededRandom random;
-    private final List<String> entityIds;
-    private final List<NodeId> nodes;
-
-    /** A client that is rarely used, so that its layout is often several splits old. */
-    private final NodeId idleClient;
+    private final Clients clients;
 
     /** For each process, the count of each entity in the replies to its commands. A token must cover these. */
     private final Map<EntityProcess, Map<String, Integer>> acknowledged = new HashMap<>();
@@ -57,111 +50,52 @@ final class SplitClients {
     /** For each tell without an outcome, the action that sends an ask behind it. The ask's reply completes the tell. */
     private final Map<Integer, Runnable> openTells = new TreeMap<>();
 
-    private boolean isRunning;
+    
     private boolean mustSucceed;
     private int requestCount;
 
-    SplitClients(EntityCluster cluster) {
-        this.cluster = cluster;
-        this.world = cluster.world();
-        this.histories = cluster.invariants().histories();
-        this.violations = cluster.invariants().violations();
-        this.random = world.random("clients");
-        this.entityIds = cluster.setup().entityIds();
-        this.idleClient = cluster.setup().clients().get(1);
-        this.nodes = Stream.concat(
-                        cluster.setup().machines().stream(),
-                        Stream.of(cluster.setup().clients().get(0)))
-                .toList();
-    }
+ChainRequests(EntityCluster cluster, EntityHistories histories, CommandInvariants commands) {
+this.cluster = cluster; this.world = cluster.world(); this.histories = histories; this.commands = commands; this.clients = cluster.clients(); this.random = world.random("requests"); this.mustSucceed = cluster.isFailureFree(); }
 
     int requestCount() {
         return requestCount;
     }
 
-    /** Returns whether every request has an outcome, except tells and those of crashed processes. */
-    boolean isIdle() {
-        return waiting.stream().noneMatch(sender -> sender.process().isAlive());
-    }
+/** Waits until every request has an outcome, except tells and those of crashed processes. */
+private void awaitOutcomes() {
+world.runFor(Duration.ZERO); // Sends the requests that are due.
+cluster.await("Requests have no outcome without faults", () -> waiting.stream().noneMatch(sender -> sender.process().isAlive()), () -> waiting);
+}
 
-    /** Sends a command from some nodes, which makes them learn the layout before any split. */
-    void connect() {
-        Stream.of(pick(nodes), nodes.get(nodes.size() - 1), idleClient)
-                .forEach(node -> on(node, sender -> append(sender, pick(entityIds))));
-    }
+/** Sends a command from some nodes, which makes them learn the layout before any split. */
+void connect() {
+clients.senders().stream().skip(cluster.nodes().size() - 1L).forEach(node -> clients.on(node, sender -> append(sender, clients.anyEntity())));
+awaitOutcomes();
+}
 
-    /** Starts the load, until {@link #stop}. */
-    void start() {
-        isRunning = true;
-        mustSucceed = !cluster.setup().hasFaults();
-        cluster.invariants().onStage(stage -> {
-            int count = stage == Stage.CUTTING ? 8 : stage == Stage.MOVED ? 3 : 1;
-            for (int i = 0; i < count; i++) {
-                long maxDelayMicros = pick(List.of(1_500, 4_000, 30_000, 500_000));
-                world.after(TimeUnit.MICROSECONDS.toNanos(random.between(0, maxDelayMicros)), this::burst);
-            }
-        });
-        background(MAX_BACKGROUND_BURSTS);
-    }
 
-    void stop() {
-        isRunning = false;
-    }
+
 
     /** Makes each node write, read and count, all of which must succeed. */
     void checkService() {
-        mustSucceed = true;
-        Stream.concat(nodes.stream(), Stream.of(idleClient))
-                .forEach(node -> on(node, sender -> {
-                    String id = pick(entityIds);
+        awaitOutcomes();
+mustSucceed = true;
+clients.senders()
+                .forEach(node -> clients.on(node, sender -> {
+                    String id = clients.anyEntity();
                     read(sender, id, Consistency.linearizable(), histories.acknowledgedCount(id));
-                    append(sender, pick(entityIds));
+                    append(sender, clients.anyEntity());
                 }));
-        on(idleClient, this::count);
+        clients.on(cluster.setup().clients().get(1), this::count);
         openTells.values().forEach(Runnable::run);
+awaitOutcomes();
     }
 
-    private void background(int burstsLeft) {
-        if (isRunning && burstsLeft > 0) {
-            burst();
-            world.after(Duration.ofMillis(random.between(1, 2_000)), () -> background(burstsLeft - 1));
-        }
-    }
 
-    /** Sends a few requests from one node, without waiting for replies in between. */
-    private void burst() {
-        if (!isRunning) {
-            return;
-        }
-        // The same few senders and entities recur, so that their order matters.
-        NodeId node = random.chance(0.04)
-                ? idleClient
-                : pick(random.chance(0.6) ? nodes.subList(nodes.size() - 2, nodes.size()) : nodes);
-        on(node, sender -> {
-            for (long left = random.between(1, 4); left > 0; left--) {
-                request(sender, random.chance(0.6) ? movingEntity() : pick(entityIds));
-            }
-        });
-    }
 
-    /** Returns the first entity that the latest split moves, or any if there is none. */
-    private String movingEntity() {
-        List<Split> splits = cluster.invariants().layout().splits();
-        return entityIds.stream()
-                .filter(id -> !splits.isEmpty()
-                        && HashChain.KEY.sliceOf(id)
-                                >= splits.get(splits.size() - 1).firstSlice()
-                        && HashChain.KEY.sliceOf(id)
-                                < splits.get(splits.size() - 1).endSlice())
-                .findFirst()
-                .orElseGet(() -> pick(entityIds));
-    }
 
-    private void on(NodeId node, Consumer<EntityProcess> action) {
-        cluster.entitiesOn(node).ifPresent(sender -> sender.process().execute(() -> action.accept(sender)));
-    }
 
-    private void request(EntityProcess sender, String id) {
+    void request(EntityProcess sender, String id) {
         switch (random.below(20)) {
             case 0, 1, 2 -> read(sender, id, Consistency.linearizable(), histories.acknowledgedCount(id));
             case 3 -> read(sender, id, Consistency.lease(), histories.acknowledgedCount(id));
@@ -183,12 +117,11 @@ final class SplitClients {
         int id = histories.onSend(sender.process().toString(), entityId, rule);
         long deadline = random.chance(0.2) ? sender.process().clock().millis() + random.between(1, 2_000) : 0;
         long sentNanos = world.nowNanos();
-        boolean isTimed = isRunning && mustSucceed;
-        CompletionStage<Result> outcome = cluster.invariants()
-                .commands()
+        boolean isTimed = !clients.isIdle() && mustSucceed;
+        CompletionStage<Result> outcome = commands
                 .send(
                         sender.process().id(),
-                        sender.entities().ref(),
+                        sender.entities(HashChain.KEY).ref(),
                         isTell,
                         replyTo -> new ShardingEnvelope<>(
                                 entityId, new Command.Append(id, deadline, rule, replyTo.narrow())));
@@ -210,13 +143,13 @@ final class SplitClients {
             histories.onReply(id, version);
             acknowledgedTo(sender).merge(entityId, version.count(), Math::max);
             Duration pause = Duration.ofNanos(world.nowNanos() - sentNanos);
-            violations.require(
+            cluster.require(
                     !isTimed || pause.compareTo(MAX_PAUSE) <= 0,
                     "A split delayed a command",
                     id,
                     sender.process(),
                     pause);
-            if (isRunning && random.chance(0.15)) { // Right after a reply, the other replicas are most likely to lag.
+            if (!clients.isIdle() && random.chance(0.15)) { // Right after a reply, the other replicas are most likely to lag.
                 readWithToken(sender, entityId);
             }
         });
@@ -229,7 +162,7 @@ final class SplitClients {
     private void read(EntityProcess sender, String id, Consistency consistency, int minCount) {
         await(
                 sender,
-                sender.entities().<Version>read(id, consistency, Command.Read::new, TIMEOUT),
+                sender.entities(HashChain.KEY).<Version>read(id, consistency, Command.Read::new, TIMEOUT),
                 version -> histories.onRead(id, consistency, minCount, version));
     }
 
@@ -239,8 +172,7 @@ final class SplitClients {
         await(
                 writer,
                 writer.entities().token(TIMEOUT),
-                token -> on(
-                        random.chance(0.1) ? idleClient : pick(nodes),
+                token -> clients.on(Draws.any(random, clients.senders()),
                         reader -> read(reader, id, Consistency.after(token), minCount)));
     }
 
@@ -249,7 +181,7 @@ final class SplitClients {
         await(
                 sender,
                 sender.entities().count(TIMEOUT),
-                count -> violations.require(
+                count -> cluster.require(
                         count >= minCount && count <= histories.entityCount(),
                         "A count misses entities or has some twice",
                         count,
@@ -280,7 +212,7 @@ final class SplitClients {
                         boolean hasSessionExpired =
                                 cluster.setup().sessionExpiry().compareTo(TIMEOUT) < 0
                                         && String.valueOf(failure.getMessage()).contains("uitto.sessions.expire-after");
-                        violations.require(
+                        cluster.require(
                                 (isUnavailable && mayFail) || hasSessionExpired,
                                 "A request failed",
                                 sender.process(),
@@ -294,7 +226,4 @@ final class SplitClients {
                 });
     }
 
-    private <T> T pick(List<T> choices) {
-        return choices.get(random.below(choices.size()));
-    }
 }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,10 +22,10 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.support.Fault;
 
 /** Injects faults into a {@link ClusterSimulation}. A stage of a split may last only milliseconds, so faults follow its start. */
-final class SplitFaults {
+public final class ClusterFaults {
 
     /** The kinds of faults, and of operator actions that overlap with a split. */
-    enum Kind {
+    public enum Kind {
         CRASH,
         /** A crash in the middle of a step. */
         CRASH_IN_STEP,
@@ -36,7 +35,7 @@ final class SplitFaults {
         ISOLATION,
         /** A period in which many messages are lost, delayed and duplicated. */
         BAD_NETWORK,
-        ONE_WAY_CUT,
+        ONE_WAY_CUT, PARTIAL_PARTITION, SLOW_LINK, SLOW_DISK,
         STALLED_DISK,
         LOST_DISK,
         CORRUPT_STORE,
@@ -59,14 +58,13 @@ final class SplitFaults {
 
     private final World world;
     private final EntityCluster cluster;
-    private final OperatorCommands commands;
-    private final Erasures erasures;
+    
     private final SplitInvariants invariants;
     private final List<NodeId> machines;
     private final SeededRandom random;
     private final List<Kind> kinds = new ArrayList<>();
     private final double chancePerStage;
-    private final Map<String, Integer> counts = new TreeMap<>();
+    
 
     /** The only node that loses its disk, so that no change of members can make the losses a majority. */
     private final NodeId losesDisk;
@@ -75,9 +73,8 @@ final class SplitFaults {
     private boolean isActive;
 
     /** Draws the kinds of faults of this run. Each is absent from many runs, because one fault can mask another. */
-    SplitFaults(EntityCluster cluster, OperatorCommands commands, Erasures erasures) {
-        this.commands = commands;
-        this.erasures = erasures;
+    ClusterFaults(EntityCluster cluster) {
+        
         this.world = cluster.world();
         this.cluster = cluster;
         this.invariants = cluster.invariants();
@@ -86,13 +83,9 @@ final class SplitFaults {
         Stream.of(Kind.values()).filter(kind -> random.chance(0.5)).forEach(kinds::add);
 
         this.chancePerStage = random.between(20, 70) / 100.0;
-        this.losesDisk = pick(machines);
+        this.losesDisk = Draws.any(random, machines);
     }
 
-    /** Returns how often each kind of fault was injected in each stage. */
-    Map<String, Integer> counts() {
-        return counts;
-    }
 
     /** Starts injecting faults, until {@link #heal}. */
     void start() {
@@ -103,9 +96,9 @@ final class SplitFaults {
         injectSoon();
     }
 
-    private void injectSoon() {
+    void injectSoon() {
         for (int i = 0; i < 3 && isActive && random.chance(chancePerStage); i++) {
-            long maxDelayMicros = pick(List.of(0, 1_000, 10_000, 1_000_000));
+            long maxDelayMicros = Draws.any(random, List.of(0, 1_000, 10_000, 1_000_000));
             world.after(TimeUnit.MICROSECONDS.toNanos(random.between(0, maxDelayMicros)), this::inject);
         }
     }
@@ -114,15 +107,14 @@ final class SplitFaults {
         if (!isActive) {
             return;
         }
-        Kind kind = pick(kinds);
-        CommittedGroup group = pick(List.of(invariants.firstGroup(), invariants.parent(), invariants.newGroup()));
+        Kind kind = Draws.any(random, kinds);
+        CommittedGroup group = Draws.any(random, List.of(invariants.firstGroup(), invariants.parent(), invariants.newGroup()));
         NodeId node = cluster.leaderOf(group.id())
                 .filter(leader -> random.chance(0.6))
-                .orElseGet(() -> pick(machines));
+                .orElseGet(() -> Draws.any(random, machines));
         Stage stage = invariants.stage();
         if (inject(kind, group, node)) {
-            world.trace().add(time() + kind + " in " + stage);
-            counts.merge(stage + ": " + kind, 1, Integer::sum);
+            cluster.count(stage + ": " + kind);
         }
     }
 
@@ -134,8 +126,9 @@ final class SplitFaults {
     private boolean inject(Kind kind, CommittedGroup group, NodeId node) {
         SimulatedNetwork network = world.network();
         switch (kind) {
-            case CRASH, PAUSE, ISOLATION, STALLED_DISK, ONE_WAY_CUT -> inject(Fault.valueOf(kind.name()), node, 0);
-            case CRASH_IN_STEP -> inject(Fault.CRASH, node, 1 + random.below(12));
+            case CRASH, PAUSE, ISOLATION, STALLED_DISK, ONE_WAY_CUT, PARTIAL_PARTITION -> inject(Fault.valueOf(kind.name()), node, 0);
+            case SLOW_LINK, SLOW_DISK -> inject(Fault.valueOf(kind.name()), node, random.between(2, 100));
+case CRASH_IN_STEP -> inject(Fault.CRASH, node, 1 + random.below(12));
             case CRASH_OF_ALL -> machines.forEach(each -> inject(Fault.CRASH, each, 0));
             case PARTITION -> during(() -> partition(node), network::healAll);
 
@@ -151,10 +144,10 @@ final class SplitFaults {
                 machines.forEach(each -> cluster.tell(each, group.id(), new ReplicaInput.TakeSnapshot(ignored())));
             case LEADER_TRANSFER -> cluster.faults().handOver();
             case BACKUP -> {
-                return commands.startBackup(invariants.histories().acknowledged());
+                return cluster.commands().startBackup();
             }
             case ERASURE -> {
-                return erasures.startErasure();
+                return cluster.erasures().startErasure();
             }
             case MEMBERS_OF_FIRST_GROUP -> {
                 return changeMembers(invariants.firstGroup());
@@ -184,7 +177,7 @@ final class SplitFaults {
 
     private void failStores(List<NodeId> nodes) {
         Duration period = duration();
-        double chance = pick(List.of(0.1, 1.0));
+        double chance = Draws.any(random, List.of(0.1, 1.0));
         nodes.forEach(node -> cluster.processOf(node)
                 .ifPresent(process -> process.storeProvider().fail(period, chance)));
     }
@@ -195,7 +188,7 @@ final class SplitFaults {
 
     /** Returns the duration of a fault. A few outlast the wait for a handover, or the wait for the new group's bootstrap. */
     private Duration duration() {
-        long maxMillis = random.chance(0.02) ? 45_000 : random.chance(0.15) ? 8_000 : pick(List.of(50, 500, 2_000));
+        long maxMillis = random.chance(0.02) ? 45_000 : random.chance(0.15) ? 8_000 : Draws.any(random, List.of(50, 500, 2_000));
         return Duration.ofMillis(random.between(1, maxMillis));
     }
 
@@ -238,7 +231,7 @@ final class SplitFaults {
     }
 
     /** Ends all faults, and starts the nodes that are down. */
-    void heal() {
+    public void heal() {
         isActive = false;
         cluster.faults().healAll();
         machines.forEach(node -> cluster.processOf(node)
@@ -247,7 +240,4 @@ final class SplitFaults {
         world.network().conditions(usualConditions);
     }
 
-    private <T> T pick(List<T> choices) {
-        return choices.get(random.below(choices.size()));
-    }
 }

@@ -1,4 +1,4 @@
-package org.uitto.laboratory.simulate.cluster;
+package org.uitto.laboratory.simulate.chain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,8 +19,8 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.internal.testing.Seeds;
-import org.uitto.laboratory.simulate.cluster.HashChain.Command;
-import org.uitto.laboratory.simulate.cluster.HashChain.Response;
+import org.uitto.laboratory.simulate.chain.HashChain.Command;
+import org.uitto.laboratory.simulate.chain.HashChain.Response;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.testkit.Faults;

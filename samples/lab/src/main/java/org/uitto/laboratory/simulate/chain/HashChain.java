@@ -1,4 +1,4 @@
-package org.uitto.laboratory.simulate.cluster;
+package org.uitto.laboratory.simulate.chain;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import org.uitto.replicated.Timers;
 import org.uitto.testkit.SeededRandom;
 
 /**
- * The entity of the {@link ClusterSimulation}. Each event names the version of the entity that it follows, so an event or a reply
+ * The entity of the {@link ChainWorkload}. Each event names the version of the entity that it follows, so an event or a reply
  * identifies the whole history that led to it.
  */
 final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Event, HashChain.State> {
@@ -37,14 +37,14 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
 
     static final String REGISTRATIONS = """
             uitto.kryo.registrations {
-              "org.uitto.laboratory.simulate.cluster.HashChain$Command" { Append = 1300, Read = 1301, Expire = 1302, Note = 1310, Tick = 1311, Inspect = 1312 }
-              "org.uitto.laboratory.simulate.cluster.HashChain$Event" { Appended = 1303, Expired = 1304, Noted = 1313 }
-              "org.uitto.laboratory.simulate.cluster.HashChain$Receipt" = 1314
-              "org.uitto.laboratory.simulate.cluster.HashChain$State" = 1305
-              "org.uitto.laboratory.simulate.cluster.HashChain$Version" = 1306
-              "org.uitto.laboratory.simulate.cluster.HashChain$Deadline" = 1307
-              "org.uitto.laboratory.simulate.cluster.HashChain$Rule" = 1308
-              "org.uitto.laboratory.simulate.cluster.HashChain$Response" = 1309
+              "org.uitto.laboratory.simulate.chain.HashChain$Command" { Append = 1300, Read = 1301, Expire = 1302, Note = 1310, Tick = 1311, Inspect = 1312 }
+              "org.uitto.laboratory.simulate.chain.HashChain$Event" { Appended = 1303, Expired = 1304, Noted = 1313 }
+              "org.uitto.laboratory.simulate.chain.HashChain$Receipt" = 1314
+              "org.uitto.laboratory.simulate.chain.HashChain$State" = 1305
+              "org.uitto.laboratory.simulate.chain.HashChain$Version" = 1306
+              "org.uitto.laboratory.simulate.chain.HashChain$Deadline" = 1307
+              "org.uitto.laboratory.simulate.chain.HashChain$Rule" = 1308
+              "org.uitto.laboratory.simulate.chain.HashChain$Response" = 1309
             }
             """;
 
@@ -138,7 +138,7 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
     /** The number and the hash of the events so far. */
     record Version(int count, long hash) implements KryoSerializable {}
 
-    /** A reply: the command's event, and the number that {@link OperatorInvariants} has for the history that handled it. */
+    /** A reply: the command's event, and the number that {@code LogHistories} has for the history that handled it. */
     record Receipt(Event event, int history) implements KryoSerializable {}
 
     /** Observes the handlers on one node. */

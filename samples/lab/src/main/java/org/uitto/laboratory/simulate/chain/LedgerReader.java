@@ -1,4 +1,4 @@
-package org.uitto.laboratory.simulate.cluster;
+package org.uitto.laboratory.simulate.chain;
 
 import java.time.Duration;
 import java.util.Map;
@@ -9,12 +9,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.EntityEvent;
+import org.uitto.entity.GroupLayout;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.events.EventsGoneException;
 import org.uitto.events.HistoryDivergedException;
-import org.uitto.laboratory.simulate.cluster.HashChain.Event;
+import org.uitto.laboratory.simulate.chain.HashChain.Event;
+import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.node.ReplicaAddress;
@@ -41,7 +43,8 @@ final class LedgerReader {
 
     private final World world;
     private final ActorSystem<?> system;
-    private final OperatorInvariants invariants;
+    private final EntityCluster cluster;
+private final LedgerChecker ledger;
     private final NodeId name;
     private final Events events;
     private String storedOffset = EventOffset.NONE.toString();
@@ -51,11 +54,11 @@ final class LedgerReader {
             new TreeMap<>(Map.of(0L, HashChain.State.EMPTY.version().hash()));
 
     /** Starts to read from the first event. */
-    LedgerReader(EntityCluster cluster) {
+    LedgerReader(EntityCluster cluster, LedgerChecker ledger) {
         SimulatedProcess process = cluster.startClient(cluster.nodes()).process();
         this.world = cluster.world();
         this.system = process.system();
-        this.invariants = cluster.histories();
+        this.cluster = cluster; this.ledger = ledger;
         this.name = process.id();
         this.events = new Events(system, group -> pages(cluster, process, new GroupId(group)));
         read();
@@ -84,7 +87,7 @@ final class LedgerReader {
     /** Returns whether it has read {@code event}, or skipped it after an error. */
     boolean hasPassed(Event event) {
         return !hashes.isEmpty()
-                && invariants.chainOf(hashes.lastEntry().getValue()).contains(event.hash());
+                && ledger.chainOf(hashes.lastEntry().getValue()).contains(event.hash());
     }
 
     /** Returns whether it was told that events are gone, and has read none since. */
@@ -93,7 +96,7 @@ final class LedgerReader {
     }
 
     private void read() {
-        events.events(EntityEvent.class, OperatorInvariants.FIRST_GROUP.value(), EventOffset.parse(storedOffset))
+        events.events(EntityEvent.class, GroupLayout.nameOf(HashChain.KEY, 0), EventOffset.parse(storedOffset))
                 .runForeach(this::onEvent, system)
                 .whenCompleteAsync(
                         (done, failure) -> {
@@ -112,11 +115,11 @@ final class LedgerReader {
         if (envelope.event() instanceof EntityEvent.Happened happened
                 && happened.entityId().equals(ENTITY_ID)
                 && happened.event() instanceof Event event) {
-            invariants.require(
+            cluster.require(
                     hashes.isEmpty()
                             || hashes.lastEntry().getValue() == event.previous().hash(),
                     "An event reader missed an event without an error",
-                    () -> name + " read offset " + envelope.offset() + ", which does not follow " + storedOffset);
+                    name + " read offset " + envelope.offset() + ", which does not follow " + storedOffset);
             hashes.put(envelope.offset().index(), event.hash());
         }
         storedOffset = envelope.offset().toString();
@@ -136,10 +139,10 @@ final class LedgerReader {
                 hashes.put(0L, HashChain.State.EMPTY.version().hash());
             }
         } else {
-            invariants.require(
+            cluster.require(
                     failure instanceof TimeoutException,
                     "An event stream failed with an undocumented error",
-                    () -> name + " got " + failure);
+                    name + " got " + failure);
         }
     }
 }

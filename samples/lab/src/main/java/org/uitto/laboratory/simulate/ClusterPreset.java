@@ -1,0 +1,71 @@
+package org.uitto.laboratory.simulate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.uitto.laboratory.simulate.chain.ChainWorkload;
+import org.uitto.laboratory.simulate.cluster.ClusterSetup;
+import org.uitto.laboratory.simulate.cluster.ClusterSimulation;
+import org.uitto.laboratory.simulate.cluster.Draws;
+import org.uitto.laboratory.simulate.cluster.Operation;
+import org.uitto.laboratory.simulate.cluster.SimulatedOperator;
+import org.uitto.laboratory.simulate.program.ProgramWorkload;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.testkit.RaftSimulation;
+import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.World;
+
+/** The flags of {@code simulate} that run the {@link ClusterSimulation}. Each chooses the workload, and how a seed draws the operations. */
+public enum ClusterPreset {
+    /** Hash chains whose replicas move under faults. */
+    ENTITIES,
+    /** Hash chains whose groups are split under faults. */
+    SPLITS,
+    /** Hash chains and six actions of the operator. */
+    OPERATORS,
+    /** A generated program, with any operations and actions. */
+    PROGRAMS;
+
+    /**
+     * Runs a seed.
+     *
+     * @throws SimulationFailure at the first violation
+     */
+    public RaftSimulation.Report run(long seed) {
+        SeededRandom random = SeededRandom.named(seed, "plan of " + this);
+        List<Operation> operations = switch (this) {
+            case ENTITIES -> draw(random, Operation.MOVE, Operation.MOVE, Operation.REBUILD, Operation.CHANGE_STORE);
+            case SPLITS -> draw(random, Operation.SPLIT, Operation.SPLIT, Operation.REBUILD, Operation.UPGRADE);
+            case OPERATORS -> random.chance(0.15) ? List.of(Operation.SPLIT) : List.of();
+            case PROGRAMS -> draw(random, Draws.any(random, List.of(Operation.REBUILD, Operation.UPDATE, Operation.BACKUP)), Operation.values());
+        };
+        int actionCount = this == OPERATORS ? 6 : this != ENTITIES && random.chance(0.4) ? 2 : 0;
+        return run(seed, operations, actionCount, SimulatedOperator::performAny);
+    }
+
+    /** Runs this preset's workload with the given operations and actions. The seed chooses the rest. */
+    public RaftSimulation.Report run(long seed, List<Operation> operations, int actionCount, Consumer<SimulatedOperator> action) {
+        World world = World.ofSeed(seed);
+        SeededRandom random = world.random("setup for " + this);
+        if (this == PROGRAMS) {
+            int version = operations.contains(Operation.UPGRADE) ? (int) random.between(ProtocolVersion.FOURTH, ProtocolVersion.PRESENT - 1) : ProtocolVersion.PRESENT;
+            ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.5, true, version);
+            return ClusterSimulation.run(ProgramWorkload.cluster(world, setup), action);
+        }
+        int version = random.chance(0.5) ? (int) random.between(ProtocolVersion.FIRST, ProtocolVersion.THIRD) : ProtocolVersion.PRESENT;
+        ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.9, random.chance(0.5), version);
+        return ClusterSimulation.run(ChainWorkload.cluster(world, setup), action);
+    }
+
+    /** Returns {@code certain} and up to three of {@code others}, in a random order. */
+    private static List<Operation> draw(SeededRandom random, Operation certain, Operation... others) {
+        List<Operation> operations = new ArrayList<>(List.of(certain));
+        for (int left = random.below(4); left > 0; left--) {
+            operations.add(random.below(operations.size() + 1), Draws.any(random, List.of(others)));
+        }
+        return operations;
+    }
+
+    String flag() { return "--" + name().toLowerCase(Locale.ROOT); }
+}

@@ -1,0 +1,289 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.StatusReply;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.SimulatedEntityType;
+import org.uitto.entity.internal.rebuild.ExportPage;
+import org.uitto.events.EventEnvelope;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.laboratory.simulate.cluster.ClusterSetup;
+import org.uitto.laboratory.simulate.cluster.EntityCluster;
+import org.uitto.laboratory.simulate.cluster.EntityProcess;
+import org.uitto.laboratory.simulate.cluster.Operation;
+import org.uitto.laboratory.simulate.cluster.OperatorAction;
+import org.uitto.laboratory.simulate.cluster.Workload;
+import org.uitto.laboratory.simulate.program.Program.Feature;
+import org.uitto.laboratory.simulate.program.Values.Kind;
+import org.uitto.laboratory.simulate.program.Values.View;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.MessageStatus;
+import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.DetectedBug;
+import org.uitto.testkit.internal.cluster.SimulatedProcess;
+
+/** Runs a generated {@link Program}, in the cluster and in the unit test kits, and compares the results with the {@link ReferenceModel}. */
+public final class ProgramWorkload implements Workload {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** Bounds the cost of an action that lasts long. */
+    private static final int MAX_REQUESTS_PER_CHECK = 400;
+    /** The actions during which clients may be served by nodes of another history. */
+    private static final Set<OperatorAction> WITH_FOREIGN_NODES = EnumSet.of(OperatorAction.RESTORE_ON_MAJORITY, OperatorAction.RESTORE_ON_MINORITY, OperatorAction.RECOVER, OperatorAction.NEW_CLUSTER, OperatorAction.OLD_NODES_RETURN);
+
+    private final World world;
+    private final Program program;
+    private final SeededRandom random;
+    private final EntityCluster cluster;
+    private final ProgramRequests client;
+    private final ViewChecker views;
+    private final Rollouts rollouts;
+    private final Map<ActorSystem<?>, ActorRef<StatusReply<View>>> observers = new HashMap<>();
+    /** The time by which the latest erasure of an entity was committed. */
+    private final Map<String, Long> erasedNanos = new HashMap<>();
+    /** The last time at which all replicas had everything, and no message was in flight. */
+    private long settledNanos;
+    /** The last time at which requests may have been undone. */
+    private long undoneNanos = -1;
+    private int sentSinceCheck;
+    private boolean hasForeignNodes;
+    private boolean isReceiverFailing;
+
+    private ProgramWorkload(Program program, EntityCluster cluster) {
+        this.world = cluster.world(); this.program = program; this.cluster = cluster;
+        this.random = world.random("schedule");
+        this.client = new ProgramRequests(program, cluster);
+        this.views = new ViewChecker(program, cluster);
+        this.rollouts = new Rollouts(program, cluster, random);
+        Stream.concat(Stream.of(program.style(), program.state()), program.features().stream()).forEach(choice -> cluster.count("PROGRAM: " + choice));
+    }
+
+    /** Returns a cluster with the program of the world's seed. The setup must keep all events. */
+    public static EntityCluster cluster(World world, ClusterSetup setup) {
+        Program program = Program.generate(world.random("program"), setup.operations());
+        return new EntityCluster(world, setup, Cart.KEY, Release.FIRST.config(program), cluster -> new ProgramWorkload(program, cluster));
+    }
+
+    @Override
+    public Entity<?, ?> entity(SimulatedProcess process) {
+        Release release = Release.of(process.system());
+        ActorRef<StatusReply<View>> observer = observers.computeIfAbsent(process.system(), system -> observer(system, "message-replies", client::onMessageReply));
+        return Entity.of(Cart.KEY, context -> CartBehaviors.of(new Cart(program, release, context.getEntityId(), observer, () -> isReceiverFailing, null)))
+                .withViews(CartView.of(program, release).stream().map(each -> each.view).toArray(org.uitto.entity.View<?, ?>[]::new));
+    }
+
+    /** Spawns an actor that belongs to no node, and passes on the replies that it gets. */
+    static ActorRef<StatusReply<View>> observer(ActorSystem<?> system, String name, Consumer<View> receiver) {
+        return system.systemActorOf(
+                Behaviors.<StatusReply<View>>receiveMessage(reply -> {
+                    receiver.accept(reply.getValue());
+                    return Behaviors.same();
+                }),
+                name,
+                Props.empty());
+    }
+
+
+    @Override
+    public List<String> entityIds() { return client.entityIds; }
+
+    @Override
+    public void populate() {
+        awaitReply(operator(), ProgramRequests.IDLE_ENTITY, Kind.ADD);
+        if (program.has(Feature.FAILING_RECEIVER)) {
+            long startMillis = random.between(0, 3_000);
+            world.after(Duration.ofMillis(startMillis), () -> isReceiverFailing = true);
+            world.after(Duration.ofMillis(startMillis + random.between(100, 2_000)), () -> isReceiverFailing = false);
+        }
+    }
+
+    private EntityProcess operator() { return cluster.commands().process(); }
+
+    /** Sends commands of one kind until one has a reply. */
+    private View awaitReply(EntityProcess sender, String entityId, Kind kind) {
+        long endNanos = world.nowNanos() + EntityCluster.LIMIT.toNanos();
+        while (true) {
+            Request request = client.send(sender, entityId, kind);
+            world.runUntil(() -> !request.isInProgress(), EntityCluster.LIMIT);
+            if (request.view().isPresent()) { return request.view().get(); }
+            HistoryChecker.require(world.nowNanos() < endNanos, "An entity is unavailable", request);
+            world.runFor(Duration.ofSeconds(1));
+        }
+    }
+
+    @Override
+    public void send(EntityProcess sender, String entityId) {
+        if (sentSinceCheck++ < MAX_REQUESTS_PER_CHECK) {
+            client.sendAny(sender, entityId);
+            if (program.has(Feature.VIEWS) && random.chance(0.3)) { views.send(sender); }
+        }
+    }
+
+    @Override
+    public CompletionStage<?> perform(Operation operation) {
+        if (operation == Operation.IMPORT) { return new Imports(program, cluster, client, random).importEntity(); }
+        rollouts.update();
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /** A wrong clock lets keys expire. The model cannot explain the events of a leader whose state is corrupt. */
+    @Override
+    public boolean prepare(OperatorAction action) {
+        hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
+        client.usesKeys = action != OperatorAction.CLOCK_JUMP;
+        return action != OperatorAction.DIVERGENT_SNAPSHOT;
+    }
+
+    @Override
+    public Optional<String> nextToErase() { return Optional.of(cluster.clients().anyEntity()); }
+
+    @Override
+    public void onErased(String entityId, boolean isComplete) {
+        if (!isComplete) { erasedNanos.put(entityId, world.nowNanos()); }
+    }
+
+    @Override
+    public Runnable checkpoint() {
+        long nanos = world.nowNanos();
+        long settled = settledNanos;
+        return () -> onUndone(nanos, settled);
+    }
+
+    /** The current history may lack the commands without a reply by {@code nanos}, and repeat the messages since {@code settled}. */
+    private void onUndone(long nanos, long settled) {
+        undoneNanos = world.nowNanos();
+        for (Request request : client.requests) {
+            request.mayRepeatMessages |= request.sentNanos >= settled;
+            request.mayBeUndone |= request.sentNanos >= settled && request.repliedNanos >= nanos;
+        }
+    }
+
+    /** The model needs every event of an entity that survives. */
+    @Override
+    public void beforeMissedSplits() { settle(); }
+
+    @Override
+    public void onRecovery(Predicate<String> isAffected) {
+        onUndone(settledNanos, settledNanos);
+        client.requests.forEach(request -> request.mayLoseMessages |= request.sentNanos >= settledNanos);
+    }
+
+    @Override
+    public void checkService(EntityProcess process) { client.entityIds.forEach(id -> awaitReply(process, id, Kind.GET)); }
+
+    @Override
+    public void check() {
+        if (hasForeignNodes) { onUndone(settledNanos, settledNanos);
+client.requests.forEach(request -> request.mayRepeatMessages = true); }
+        Map<String, View> states = settle();
+        sentSinceCheck = 0;
+        cluster.commands().upgrade(ProtocolVersion.PRESENT); // A restore or a split may have left an old version.
+        ActorSystem<?> system = operator().process().system();
+        Events stream = new Events(system, operator().process().raft()::eventPages);
+        List<EntityEvent> events = readAll(() -> stream.currentEventsBySlices(Cart.KEY, 0, EntityTypeKey.SLICES - 1, EventOffset.NONE).map(EventEnvelope::event));
+        HistoryChecker history = new HistoryChecker(program, cluster.isFailureFree(), client.requests, client.deleted, erasedNanos);
+        history.check(events, states);
+        views.checkFinalStates(states);
+        views.checkAnswers(history, erasedNanos, undoneNanos, states.keySet());
+        SimulatedEntityType<?> type = operator().entities();
+        ExportChecker.checkEvents(readAll(() -> type.export().events().mapConcat(ExportPage::lines)), events);
+        ExportChecker.checkStates(readAll(() -> type.export().states().mapConcat(ExportPage::lines)), states, cluster.retry("A count keeps failing", () -> type.count(TIMEOUT)));
+        if (cluster.checksLogs()) {
+            KitChecker kits = new KitChecker(program, world, system);
+            kits.checkEntityKit();
+            kits.checkHandlerKit();
+        }
+    }
+
+    private <T> List<T> readAll(Supplier<Source<T, ?>> source) {
+        return cluster.retry("A stream keeps failing", () -> source.get().runWith(Sink.<T>seq(), operator().process().system()));
+    }
+
+    /** Stops the clients, resumes the entities, waits until nothing is left to do and the states stay the same, and returns these. */
+    private Map<String, View> settle() {
+        cluster.clients().setIdle(true);
+        long endNanos = world.nowNanos() + 2 * EntityCluster.LIMIT.toNanos();
+        Map<String, View> states = new TreeMap<>();
+        while (true) {
+            Optional<String> pending = client.isIdle() ? pendingWork() : Optional.of("a command has no outcome: " + client.describePending());
+            for (String id : Stream.concat(client.entityIds.stream(), Stream.of(ProgramRequests.IDLE_ENTITY)).toList()) {
+                View state = awaitReply(operator(), id, Kind.GET);
+                View before = states.put(id, state);
+                if (state.isPaused() || state.alarm() != 0 || before == null || before.sum() != state.sum()) {
+                    pending = Optional.of(id + " is paused or keeps changing, or its timer has not fired: " + state);
+                }
+                if (state.isPaused()) { client.send(operator(), id, Kind.RESUME); }
+            }
+            if (pending.isEmpty()) {
+                settledNanos = world.nowNanos();
+                return states;
+            }
+            HistoryChecker.require(world.nowNanos() < endNanos, "The run does not settle", pending.get());
+            world.runFor(Duration.ofSeconds(2));
+        }
+    }
+
+    /** The cluster reports only its first busy group, which may wait for a parked message in another. */
+    private Optional<String> pendingWork() {
+        try {
+            Optional<String> pending = cluster.commands().pendingWork();
+            pending.ifPresent(work -> retryDroppedMessages());
+            return pending;
+        } catch (DetectedBug bug) {
+            if (bug.kind() == DetectedBug.Kind.OTHER && retryDroppedMessages()) {
+                return Optional.of("a message was parked");
+            }
+            throw bug;
+        }
+    }
+
+    /** Retries the messages that are parked because a stop or a deletion has dropped them from a stash too often. Returns whether there were any. */
+    private boolean retryDroppedMessages() {
+        boolean mayDrop = program.has(Feature.STASH) && (program.has(Feature.STOP) || program.has(Feature.DELETE));
+        if (!mayDrop || !program.has(Feature.MESSAGES)) {
+            return false;
+        }
+        var messages = operator().operations().messages();
+        boolean isFound = false;
+        for (String group : cluster.commands().groups()) {
+            for (MessageStatus.Problem problem : cluster.retry("Messages cannot be listed", () -> messages.list(group, 100, TIMEOUT))
+                    .problems()) {
+                if (problem.kind() == MessageStatus.Kind.PARKED
+                        && problem.error().endsWith("while the command was stashed")) {
+                    cluster.retry("A message cannot be retried", () -> messages.retry(group, problem.id(), TIMEOUT));
+                    isFound = true;
+                }
+            }
+        }
+        return isFound;
+    }
+
+
+    @Override
+    public int requestCount() { return client.requests.size(); }
+
+    @Override
+    public String toString() { return program.toString(); }
+}

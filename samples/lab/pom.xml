@@ -46,6 +46,12 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <!-- Not in uitto-samples.jar, because every actor system would create its serializers at startup. -->
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_${scala.binary}</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>

@@ -45,7 +45,10 @@ public final class SimulationConfig {
         return new SimulationConfig(config, new LeanLoader(PARENT));
     }
 
-    Config config() {
+    /** Returns this configuration for an application whose classes come from {@code classes}. */
+public SimulationConfig withClasses(ClassLoader classes) { return new SimulationConfig(config, new LeanLoader(classes)); }
+
+Config config() {
         return config;
     }
 

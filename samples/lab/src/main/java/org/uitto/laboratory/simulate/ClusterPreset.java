@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.uitto.laboratory.simulate.chain.ChainWorkload;
 import org.uitto.laboratory.simulate.cluster.ClusterSetup;
 import org.uitto.laboratory.simulate.cluster.ClusterSimulation;
@@ -25,7 +26,9 @@ public enum ClusterPreset {
     /** Hash chains and six actions of the operator. */
     OPERATORS,
     /** A generated program, with any operations and actions. */
-    PROGRAMS;
+    PROGRAMS,
+/** A generated program, with a sequence of releases. */
+RELEASES;
 
     /**
      * Runs a seed.
@@ -38,9 +41,10 @@ public enum ClusterPreset {
             case ENTITIES -> draw(random, Operation.MOVE, Operation.MOVE, Operation.REBUILD, Operation.CHANGE_STORE);
             case SPLITS -> draw(random, Operation.SPLIT, Operation.SPLIT, Operation.REBUILD, Operation.UPGRADE);
             case OPERATORS -> random.chance(0.15) ? List.of(Operation.SPLIT) : List.of();
-            case PROGRAMS -> draw(random, Draws.any(random, List.of(Operation.REBUILD, Operation.UPDATE, Operation.BACKUP)), Operation.values());
+            case RELEASES -> Stream.generate(() -> Stream.of(Operation.UPDATE, Draws.any(random, List.of(Operation.SPLIT, Operation.SPLIT, Operation.REBUILD, Operation.ERASE, Operation.MOVE, Operation.BACKUP)))).limit(3).flatMap(pair -> pair).toList();
+case PROGRAMS -> draw(random, Draws.any(random, List.of(Operation.REBUILD, Operation.UPDATE, Operation.BACKUP)), Operation.values());
         };
-        int actionCount = this == OPERATORS ? 6 : this != ENTITIES && random.chance(0.4) ? 2 : 0;
+        int actionCount = this == OPERATORS ? 6 : (this == SPLITS || this == PROGRAMS) && random.chance(0.4) ? 2 : 0;
         return run(seed, operations, actionCount, SimulatedOperator::performAny);
     }
 
@@ -48,7 +52,7 @@ public enum ClusterPreset {
     public RaftSimulation.Report run(long seed, List<Operation> operations, int actionCount, Consumer<SimulatedOperator> action) {
         World world = World.ofSeed(seed);
         SeededRandom random = world.random("setup for " + this);
-        if (this == PROGRAMS) {
+        if (this == PROGRAMS || this == RELEASES) {
             int version = operations.contains(Operation.UPGRADE) ? (int) random.between(ProtocolVersion.FOURTH, ProtocolVersion.PRESENT - 1) : ProtocolVersion.PRESENT;
             ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.5, true, version);
             return ClusterSimulation.run(ProgramWorkload.cluster(world, setup), action);

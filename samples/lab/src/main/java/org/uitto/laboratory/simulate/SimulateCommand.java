@@ -100,6 +100,9 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " state and event with a reference model.")
     private boolean programs;
 
+@Option(names = "--releases", description = "Like --programs, with a sequence of releases of the application, canaries and rollbacks: every acknowledged value survives, or the release is refused before it serves.")
+private boolean releases;
+
     @ArgGroup(exclusive = false)
     private @Nullable ScaleOptions scale;
 
@@ -177,7 +180,7 @@ public final class SimulateCommand implements Callable<Integer> {
         if (extent != null || !workloads().isEmpty() || firstSeed() < 1 || tooFewOrMany || operations < 1) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--trace and --history need a single seed greater than 0, and cannot be combined with --entities, --operators, --splits or --programs; --events must be from "
+                    "--trace and --history need a single seed greater than 0, and cannot be combined with --entities, --operators, --splits, --programs or --releases; --events must be from "
                             + ProtocolTraceRun.MIN_EVENTS + " to " + ProtocolTraceRun.MAX_EVENTS
                             + ", and --operations more than 0.");
         }
@@ -202,7 +205,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
     private int search(SimulationSearch.Plan plan) throws InterruptedException, JsonProcessingException {
         PrintWriter out = spec.commandLine().getOut();
-        SearchReport text = new SearchReport(plan, replayPrefix(), !operators && !splits && !programs);
+        SearchReport text = new SearchReport(plan, replayPrefix(), !operators && !splits && !programs && !releases);
         Consumer<SimulationSearch.Result> progress = soFar -> {
             if (!json) {
                 out.println(text.progress(soFar));
@@ -241,7 +244,7 @@ public final class SimulateCommand implements Callable<Integer> {
     /** Returns the given flags that select a workload. */
     private List<String> workloads() { return presets().stream().map(ClusterPreset::flag).sorted().toList(); }
 
-private List<ClusterPreset> presets() { return Map.of(ClusterPreset.ENTITIES, entities, ClusterPreset.OPERATORS, operators, ClusterPreset.SPLITS, splits, ClusterPreset.PROGRAMS, programs)
+private List<ClusterPreset> presets() { return Map.of(ClusterPreset.ENTITIES, entities, ClusterPreset.OPERATORS, operators, ClusterPreset.SPLITS, splits, ClusterPreset.PROGRAMS, programs, ClusterPreset.RELEASES, releases)
                 .entrySet()
                 .stream()
                 .filter(Map.Entry::getValue)

@@ -254,7 +254,7 @@ return new PendingWork(cluster, operations()).find(this::groups, group -> config
 }
 
 /** Returns why {@code node} is not ready. */
-    List<String> reasonsNotReady(NodeId node) {
+    public List<String> reasonsNotReady(NodeId node) {
 return cluster.entitiesOn(node).map(running -> cluster.join(running.operations().readiness(Duration.ofSeconds(1))).reasons()).orElse(List.of("It is down."));
 }
 

@@ -4,12 +4,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.pattern.StatusReply;
@@ -45,9 +42,8 @@ record Cart(
         @Nullable TimerScheduler<Command> scheduler) {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Cart");
 
-    private static final Map<Release, State> CONSTANTS = Stream.of(Release.values())
-            .collect(Collectors.toMap(release -> release, release -> release.state(List.of(), 0, 0, Entry.NONE)));
-    private static final State EMPTY = Release.FIRST.state(List.of(), 0, 0, Entry.NONE);
+    
+    private static final State EMPTY = new Values.AdaptedState(List.of(), 0, 0, Entry.NONE);
 
     Cart with(TimerScheduler<Command> timers) {
         return new Cart(program, release, id, observer, isFailing, timers);
@@ -57,7 +53,7 @@ record Cart(
     State emptyState() {
         return switch (program.state()) {
             case NULL -> null;
-            case CONSTANT -> CONSTANTS.get(release);
+            case CONSTANT -> release.emptyState();
             case IMMUTABLE, MUTABLE -> copyOf(EMPTY);
         };
     }

@@ -9,26 +9,26 @@ import org.uitto.laboratory.simulate.program.Values.Entry;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.State;
 
-/** The views of a {@link Cart}. Each release adds, changes or removes some. A key is a bucket from 0 to 2, and a number. */
+/** The views of a {@link Cart}. Releases 2 and 3 of the views add, change or remove some. A key is a bucket from 0 to 2, and a number. */
 @SuppressWarnings("ImmutableEnumChecker") // Its fields are immutable.
 enum CartView {
     /** The last two items. */
-    ITEMS("items", 1, Release.FIRST, Release.THIRD),
+    ITEMS("items", 1, 1, 3),
 
     /** One row, whose key changes with each event. */
-    SUM("sum", 1, Release.FIRST),
-    NEGATED_SUM("sum", 2, Release.SECOND, Release.THIRD),
+    SUM("sum", 1, 1),
+    NEGATED_SUM("sum", 2, 2, 3),
 
     /** A constant key, while the number of items is even. */
-    EVEN("even", 1, Release.FIRST, Release.SECOND, Release.THIRD);
+    EVEN("even", 1, 1, 2, 3);
 
     /** A row as plain numbers. Its value is the sum of the state. */
     record Row(long bucket, long number, String entityId, long sum) {}
 
     final View<State, Entry> view;
-    private final List<Release> releases;
+    private final List<Integer> releases;
 
-    CartView(String name, int version, Release... releases) {
+    CartView(String name, int version, Integer... releases) {
         this.releases = List.of(releases);
         this.view = View.of(
                 Cart.KEY,
@@ -41,7 +41,7 @@ enum CartView {
 
     static List<CartView> of(Program program, Release release) {
         return Stream.of(values())
-                .filter(view -> program.has(Feature.VIEWS) && view.releases.contains(release))
+                .filter(view -> program.has(Feature.VIEWS) && view.releases.contains(release.version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW)))
                 .toList();
     }
 

@@ -41,7 +41,8 @@ record Program(
 
     /** The independent choices. Most are absent from a run, because one can mask the bugs of another. */
     enum Feature {
-        JACKSON(0.3),
+        /** Pekko's Jackson serializer, if it is on the class path. */
+JACKSON(0.3),
         ADAPTERS(0.3),
         /** The state has hundreds of values. */
         LARGE_STATE(0.4),
@@ -65,7 +66,9 @@ record Program(
         /** The entity type has the views of {@link CartView}. */
         VIEWS(0.5),
 
-        /** Classes are identified by their names: from the second release on, or else from the start. */
+        /** Migrations have {@code @SchemaVersion}. */
+DECLARED_VERSIONS(0.5),
+/** Classes are identified by their names, from the start or from a later release on. */
         NO_IDS(0.4);
 
         private final double probability;
@@ -85,7 +88,12 @@ record Program(
                 features.add(feature);
             }
         }
-        if (style == Style.REPLICATED) { // It has no adapters, and its state is never null.
+        if (Program.class.getResource("/org/apache/pekko/serialization/jackson/JacksonMigration.class") == null) { features.remove(Feature.JACKSON); }
+if (operations.contains(Operation.UPDATE)) { // Releases change the class of the stored empty state.
+features.remove(Feature.ADAPTERS);
+state = state == StateKind.CONSTANT ? state : StateKind.IMMUTABLE;
+}
+if (style == Style.REPLICATED) { // It has no adapters, and its state is never null.
             features.remove(Feature.ADAPTERS);
             state = state == StateKind.NULL ? StateKind.IMMUTABLE : state;
         }

@@ -115,7 +115,10 @@ return request;
 /** A repeat has the classes of the current release, but not the fields that were added since {@code first}. */
     private void attempt(EntityProcess sender, Request request, Release first) {
         Release release = Release.of(sender.process().system());
-        Function<ActorRef<StatusReply<View>>, Command> command = replyTo -> first == Release.FIRST
+if (first.has(Edit.USE_COMMAND_FIELD) && !release.has(Edit.USE_COMMAND_FIELD)) {
+return; // This sender would repeat the key with another command.
+}
+        Function<ActorRef<StatusReply<View>>, Command> command = replyTo -> !first.has(Edit.USE_COMMAND_FIELD)
                 ? release.command(request.action, replyTo)
                 : release.fullCommand(request.action, replyTo);
         EntityRef<Command> entity = entity(sender, request.entityId);

@@ -83,7 +83,7 @@ public final class ProgramWorkload implements Workload {
     /** Returns a cluster with the program of the world's seed. The setup must keep all events. */
     public static EntityCluster cluster(World world, ClusterSetup setup) {
         Program program = Program.generate(world.random("program"), setup.operations());
-        return new EntityCluster(world, setup, Cart.KEY, Release.FIRST.config(program), cluster -> new ProgramWorkload(program, cluster));
+        return new EntityCluster(world, setup, Cart.KEY, Rollouts.firstRelease(program, world.random("first release")).config(), cluster -> new ProgramWorkload(program, cluster));
     }
 
     @Override
@@ -135,7 +135,7 @@ public final class ProgramWorkload implements Workload {
 
     @Override
     public void send(EntityProcess sender, String entityId) {
-        if (sentSinceCheck++ < MAX_REQUESTS_PER_CHECK) {
+        if (rollouts.mayServe(sender) && sentSinceCheck++ < MAX_REQUESTS_PER_CHECK) {
             client.sendAny(sender, entityId);
             if (program.has(Feature.VIEWS) && random.chance(0.3)) { views.send(sender); }
         }
@@ -144,7 +144,8 @@ public final class ProgramWorkload implements Workload {
     @Override
     public CompletionStage<?> perform(Operation operation) {
         if (operation == Operation.IMPORT) { return new Imports(program, cluster, client, random).importEntity(); }
-        rollouts.update();
+        sentSinceCheck = Math.min(sentSinceCheck, MAX_REQUESTS_PER_CHECK / 2);
+rollouts.deployNext();
         return CompletableFuture.completedFuture(true);
     }
 

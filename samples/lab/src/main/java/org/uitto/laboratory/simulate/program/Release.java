@@ -1,26 +1,29 @@
 package org.uitto.laboratory.simulate.program;
 
 import com.typesafe.config.ConfigFactory;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
-import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Values.Action;
+import org.uitto.laboratory.simulate.program.Values.Change;
 import org.uitto.laboratory.simulate.program.Values.Command;
 import org.uitto.laboratory.simulate.program.Values.Entry;
+import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.State;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.testkit.SimulationConfig;
 
-/** The releases of the application. Each runs in an actor system of its own, which stores its classes under the same ids and manifests as the others. */
-enum Release {
-    FIRST(Values.Command1.class, Values.State1.class),
-    SECOND(Values.Command2.class, Values.State2.class),
-    THIRD(Values.Command2.class, Values.State3.class);
-
-    private static final String SETTING = "program.release";
+/** A release of the application. It runs in an actor system of its own, with its own version of {@link VersionedState}. */
+public final class Release {
+    private static final String SETTING = "uitto.release";
     private static final int FIRST_KRYO_ID = 2000;
 
     /** The size limits are those of the simulated nodes. */
@@ -33,71 +36,85 @@ enum Release {
             pekko.cluster.sharding.entity-restart-backoff = 200 ms
             """;
 
-    private final Class<?> commandClass;
-    private final Class<?> stateClass;
+    /** Creates immutable states. It is public because another class loader implements it. */
+    public interface StateFactory { State create(List<Long> items, long sum, long alarm, Entry last); }
 
-    Release(Class<?> commandClass, Class<?> stateClass) {
-        this.commandClass = commandClass;
-        this.stateClass = stateClass;
+    private final Program program;
+    private final Set<Edit> edits;
+    private final ClassLoader loader;
+    private final StateFactory states;
+    private final State emptyState;
+
+    Release(Program program, Set<Edit> edits) {
+        this.program = program;
+        this.edits = new TreeSet<>(edits);
+        int declared = program.has(Feature.DECLARED_VERSIONS) ? 2 : 0;
+        this.loader = new ReleaseClassLoader(this, Map.of(
+                "Items", version(Edit.CLASS_TO_RECORD),
+                "Count", version(Edit.WIDEN_TO_LONG, Edit.WIDEN_TO_BOXED),
+                "Sum", version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION) + (has(Edit.FILL_FIELD) ? declared : 0),
+                "Alarm", version(Edit.REMOVE_JDK_FIELD),
+                "Last", version(Edit.RENAME_FIELD),
+                "Guard", version(Edit.BUG)));
+        try {
+            this.states = loader.loadClass(VersionedState.Factory.class.getName()).asSubclass(StateFactory.class).getConstructor().newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("The state of release " + this + " cannot be loaded", e);
+        }
+        this.emptyState = state(List.of(), 0, 0, Entry.NONE);
     }
 
     static Release of(ActorSystem<?> system) {
-        return system.settings().config().getEnum(Release.class, SETTING);
+        return ((ReleaseClassLoader) system.dynamicAccess().classLoader().getParent()).release();
     }
 
-    /** Returns the serialized classes. The position of a class determines its Kryo id and its manifest. */
-    List<Class<?>> classes() {
-        return List.of(
-                commandClass,
-                stateClass,
-                Values.Kind.class,
-                Action.class,
-                Values.Change.class,
-                Entry.class,
-                View.class,
-                Values.MutableState.class,
-                Values.AdaptedChange.class,
-                Values.AdaptedState.class);
-    }
+    boolean has(Edit edit) { return edits.contains(edit); }
+
+    Set<Edit> edits() { return new TreeSet<>(edits); }
+
+    /** Returns 1, plus the number of {@code steps} that this release has. */
+    int version(Edit... steps) { return 1 + (int) Stream.of(steps).filter(this::has).count(); }
 
     Command command(Action action, ActorRef<StatusReply<View>> replyTo) {
-        return this == FIRST ? new Values.Command1(action, replyTo) : new Values.Command2(null, action, replyTo);
+        return has(Edit.CHANGE_COMMAND) ? new Values.Command2(null, action, replyTo) : new Values.Command1(action, replyTo);
     }
 
     /** Like {@link #command}, but also fills the fields that this release has added. */
     Command fullCommand(Action action, ActorRef<StatusReply<View>> replyTo) {
-        return this == FIRST ? command(action, replyTo) : new Values.Command2("new", action, replyTo);
+        return has(Edit.USE_COMMAND_FIELD) ? new Values.Command2("new", action, replyTo) : command(action, replyTo);
     }
 
-    /** Returns an immutable state. */
-    State state(List<Long> items, long sum, long alarm, Entry last) {
-        return switch (this) {
-            case FIRST -> new Values.State1(items, sum, alarm, last);
-            case SECOND -> new Values.State2(items, sum, null, alarm, last);
-            case THIRD -> new Values.State3(items, Long.toString(sum), alarm, last);
-        };
-    }
+    State state(List<Long> items, long sum, long alarm, Entry last) { return states.create(items, sum, alarm, last); }
 
-    SimulationConfig config(Program program) {
-        StringBuilder text = new StringBuilder(SETTINGS + SETTING + " = " + name() + "\n");
-        program.settings().forEach(setting -> text.append(setting).append('\n'));
-        
-        text.append("pekko.actor.serialization-bindings.\"" + Values.Value.class.getName() + "\" = ");
-        if (program.has(Feature.JACKSON)) {
-            text.append("program\npekko.actor.serializers.program = \"" + JsonSerializer.class.getName() + "\"");
-        } else {
-            text.append("uitto-kryo");
-            int id = FIRST_KRYO_ID;
-            for (Class<?> type : classes()) {
-                // The releases share a class path, on which the versions of a class cannot have one name.
-                boolean isNamed = program.has(Feature.NO_IDS)
-                        && (this != FIRST || !program.has(Operation.UPDATE))
-                        && type != commandClass
-                        && type != stateClass;
-                text.append("\nuitto.kryo." + (isNamed ? "former-ids" : "registrations") + ".\"" + type.getName()
-                        + "\" = " + id++);
-            }
+    /** Returns the same instance each time. */
+    State emptyState() { return emptyState; }
+
+    SimulationConfig config() {
+        List<String> lines = new ArrayList<>(program.settings());
+        lines.add(SETTINGS + SETTING + " = \"" + this + "\"");
+        lines.add(setting("pekko.actor.serialization-bindings", Values.Value.class, program.has(Feature.JACKSON) ? "jackson-json" : "uitto-kryo"));
+        if (!program.has(Feature.JACKSON)) {
+            lines.addAll(kryoIds());
+        } else if (has(Edit.ADD_FIELD)) {
+            Class<?> migration = has(Edit.REMOVE_MIGRATION) ? StateMigration.Refusing.class : has(Edit.FILL_FIELD) ? StateMigration.class : StateMigration.Forward.class;
+            lines.add(setting("pekko.serialization.jackson.migrations", VersionedState.class, '"' + migration.getName() + '"'));
         }
-        return SimulationConfig.of(ConfigFactory.parseString(text.toString()));
+        return SimulationConfig.of(ConfigFactory.parseString(String.join("\n", lines))).withClasses(loader);
     }
+
+    /** The command keeps its id, because its name changes. */
+    private List<String> kryoIds() {
+        List<String> lines = new ArrayList<>();
+        lines.add(setting("uitto.kryo.registrations", has(Edit.CHANGE_COMMAND) ? Values.Command2.class : Values.Command1.class, FIRST_KRYO_ID));
+        Stream.concat(
+                Stream.of(VersionedState.class, Kind.class, Action.class, Change.class, Entry.class, View.class, Values.MutableState.class, Values.AdaptedChange.class, Values.AdaptedState.class),
+                Stream.of(VersionedState.class.getRecordComponents()).map(RecordComponent::getType))
+            .forEach(type -> lines.add(setting(has(Edit.REMOVE_IDS) ? "uitto.kryo.former-ids" : "uitto.kryo.registrations", type, FIRST_KRYO_ID + lines.size())));
+        return lines;
+    }
+
+    private static String setting(String path, Class<?> type, Object value) { return path + ".\"" + type.getName() + "\" = " + value; }
+
+    @Override
+    public String toString() { return edits.toString(); }
 }

@@ -2,69 +2,173 @@ package org.uitto.laboratory.simulate.program;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.uitto.entity.GroupLayout;
+import org.uitto.laboratory.simulate.cluster.Draws;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
-import org.uitto.laboratory.simulate.program.Program.Style;
+import org.uitto.laboratory.simulate.cluster.EntityProcess;
+import org.uitto.laboratory.simulate.cluster.Operation;
+import org.uitto.laboratory.simulate.cluster.OperatorCommands;
+import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.OldVersions.Place;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
-import org.uitto.replicated.SnapshotOutcome.Result;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
-/** Deploys the releases of a program, one machine at a time. */
-record Rollouts(Program program, EntityCluster cluster, SeededRandom random) {
-private static final Duration TIMEOUT = Duration.ofSeconds(10);
+/** Draws the releases of a program, and deploys them as docs/operate/releases.md says: one node at a time, each when the one before it is ready. */
+final class Rollouts {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final List<Edit> MIGRATION = List.of(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION);
 
-/** Deploys the second release, and possibly the third, which must not read the states of the first. */
-void update() {
-if (current() == Release.FIRST) {
-if (random.chance(0.8)) { // Otherwise the next release probably computes all states from the log.
-forEachReplica(this::requestSnapshot);
-cluster.world().runFor(Duration.ofMillis(500));
-}
-updateTo(Release.SECOND);
-}
-// The events of a durable state are its old states.
-if (current() == Release.SECOND && program.style() != Style.DURABLE_STATE && random.chance(0.7)) {
-cluster.awaitOperations();
-cluster.commands().groups().forEach(cluster.commands()::awaitMembers);
-forEachReplica(this::awaitMigration);
-cluster.commands().forgetBackups();
-updateTo(Release.THIRD);
-}
-}
+    private final Program program;
+    private final EntityCluster cluster;
+    private final OperatorCommands commands;
+    private final SeededRandom random;
+    private final Map<Set<Edit>, SimulatedSystem> systems = new HashMap<>();
+    private Optional<NodeId> refusedCanary = Optional.empty();
 
-private Release current() { return Release.of(cluster.systemOf(SimulatedCluster.OPERATOR).system()); }
-
-private void forEachReplica(BiConsumer<String, NodeId> action) {
-for (String group : cluster.commands().groups()) {
-cluster.commands().configurationOf(group).members().keySet().forEach(node -> action.accept(group, node));
-}
-}
-
-    private CompletionStage<SnapshotOutcome> requestSnapshot(String group, NodeId node) {
-        return cluster.commands().operations().takeSnapshot(group, SimulatedCluster.addressOf(node), TIMEOUT);
+    Rollouts(Program program, EntityCluster cluster, SeededRandom random) {
+        this.program = program; this.cluster = cluster; this.commands = cluster.commands(); this.random = random;
+        systems.put(current(), cluster.system());
     }
 
-    /** Takes snapshots until the status shows that the node stores no old state, as the manual requires before a migration is removed. */
+    /** It has some edits already, so that a short run reaches the later ones. */
+    static Release firstRelease(Program program, SeededRandom random) {
+        Set<Edit> edits = new TreeSet<>(possibleEdits(program, Set.of()));
+        edits.removeIf(edit -> edit == Edit.REMOVE_IDS ? program.has(Operation.UPDATE) : random.chance(0.6));
+        return new Release(program, edits);
+    }
+
+    private static List<Edit> possibleEdits(Program program, Set<Edit> present) {
+        return Stream.of(Edit.values()).filter(edit -> edit.suits(program) && !present.contains(edit) && edit.prerequisite().stream().allMatch(present::contains)).toList();
+    }
+
+    private Set<Edit> current() { return Release.of(cluster.systemOf(SimulatedCluster.OPERATOR).system()).edits(); }
+
+    /** Returns false for a node to which a load balancer sends no requests. */
+    boolean mayServe(EntityProcess process) { return !refusedCanary.equals(Optional.of(process.process().id())); }
+
+    /** Deploys a release with a few edits, and may roll it back. A faulty one may come first. */
+    void deployNext() {
+        if (random.chance(0.8)) { // Otherwise the next release probably computes all states from the log.
+            forEachReplica(this::requestSnapshot);
+            cluster.world().runFor(Duration.ofMillis(500));
+        }
+        // A canary that reaches no peer is ready, and a sole member has none.
+        if (!cluster.setup().hasFaults() && cluster.setup().members().size() > 1 && !program.has(Operation.UPGRADE) && random.chance(0.4)) { deployFaulty(); }
+        Set<Edit> before = current();
+        Set<Edit> next = current();
+        double othersChance = random.chance(0.5) ? 0 : 0.5; // One edit can mask the bugs of another.
+        for (Edit edit : possibleEdits(program, before)) {
+            if (random.chance(MIGRATION.contains(edit) ? 0.9 : othersChance)) {
+                cluster.count("RELEASE: " + edit);
+                next.add(edit);
+            }
+        }
+        if (next.contains(Edit.WIDEN_TO_LONG) && !before.contains(Edit.WIDEN_TO_LONG) && random.chance(0.3)) {
+            cluster.count("RELEASE: SKIPPED");
+            next.add(Edit.WIDEN_TO_BOXED);
+        }
+        if (next.contains(Edit.REMOVE_MIGRATION) && !before.contains(Edit.REMOVE_MIGRATION)) {
+            cluster.awaitOperations();
+            forEachReplica(this::awaitMigration);
+            commands.forgetBackups();
+        }
+        List<NodeId> machines = new ArrayList<>();
+        Stream.concat(cluster.nodes().stream(), Stream.of(SimulatedCluster.OPERATOR)).forEach(machine -> machines.add(random.below(machines.size() + 1), machine));
+        boolean isCanary = random.chance(0.2);
+        List<NodeId> updated = isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
+        deploy(next, updated);
+        if (isCanary || random.chance(0.2)) {
+            cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
+            cluster.faults().handOver();
+            cluster.clients().burstSoon(4);
+            cluster.world().runFor(Duration.ofMillis(random.between(1, 3_000)));
+            deploy(before, updated);
+        }
+    }
+
+    /** Starts a canary that cannot read the idle entity, because of a bug or because its migration was skipped. It must not become ready. */
+    private void deployFaulty() {
+        cluster.awaitOperations();
+        String group = GroupLayout.nameOf(Cart.KEY, commands.layout().ownerOf(Cart.KEY.sliceOf(ProgramRequests.IDLE_ENTITY)));
+        commands.awaitMembers(group);
+        NodeId canary = Draws.any(random, membersOf(group));
+        boolean maySkip = systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.FILL_FIELD)) && (program.has(Feature.DECLARED_VERSIONS) || program.has(Feature.JACKSON));
+        boolean skips = maySkip && random.chance(0.6);
+        cluster.count(skips ? "RELEASE: SKIPPED MIGRATION" : "RELEASE: " + Edit.BUG);
+        if (skips) { cluster.retry("No snapshot was taken", () -> requestSnapshot(group, canary)); }
+        Set<Edit> faulty = current();
+        faulty.addAll(skips ? MIGRATION : List.of(Edit.BUG));
+        refusedCanary = Optional.of(canary);
+        restart(canary, faulty);
+        for (int probe = 1; probe <= 8; probe++) {
+            cluster.clients().burstSoon(1);
+            cluster.world().runFor(Duration.ofMillis(100L * probe));
+            cluster.require(!commands.reasonsNotReady(canary).isEmpty(), "A release that cannot read an entity is ready", canary, faulty);
+        }
+        deploy(current(), List.of(canary));
+        refusedCanary = Optional.empty();
+    }
+
+    /** The clients are updated together with the operator's machine. */
+    private void deploy(Set<Edit> release, List<NodeId> machines) {
+        for (NodeId machine : machines) {
+            cluster.clients().burstSoon(2);
+            if (machine.equals(SimulatedCluster.OPERATOR)) {
+                cluster.awaitOperations();
+                cluster.setup().clients().forEach(client -> restart(client, release));
+                cluster.update(machine, systemOf(release));
+                commands.connectTo(cluster.nodes());
+            } else {
+                restart(machine, release);
+                cluster.world().runFor(Duration.ofMillis(random.between(100, 600)));
+                cluster.await("A node with a correct release did not become ready",
+                        () -> commands.reasonsNotReady(machine).isEmpty() || commands.groups().stream().noneMatch(group -> membersOf(group).contains(machine)),
+                        () -> machine + " with " + release + ": " + commands.reasonsNotReady(machine));
+            }
+        }
+    }
+
+    private SimulatedSystem systemOf(Set<Edit> release) { return systems.computeIfAbsent(release, edits -> cluster.world().boot(new Release(program, edits).config())); }
+
+    private void restart(NodeId machine, Set<Edit> release) {
+        cluster.world().trace().add(machine + " gets " + release);
+        cluster.update(machine, systemOf(release));
+        cluster.restart(machine);
+    }
+
+    private List<NodeId> membersOf(String group) { return List.copyOf(commands.configurationOf(group).members().keySet()); }
+
+    private void forEachReplica(BiConsumer<String, NodeId> action) { commands.groups().forEach(group -> membersOf(group).forEach(node -> action.accept(group, node))); }
+
+    private CompletionStage<?> requestSnapshot(String group, NodeId node) {
+        return commands.operations().takeSnapshot(group, SimulatedCluster.addressOf(node), TIMEOUT).thenAccept(outcome -> {
+            if (outcome.result() != SnapshotOutcome.Result.TAKEN && outcome.result() != SnapshotOutcome.Result.NOTHING_NEW) { throw new IllegalStateException(outcome.toString()); }
+        });
+    }
+
+    /** Waits until the status shows no old state, as the manual requires before a migration is removed. An idle group needs a leadership transfer for its snapshot. */
     private void awaitMigration(String group, NodeId node) {
-        cluster.join(cluster.retryAsync(
-                "The migration of " + group + " on " + node,
-                () -> requestSnapshot(group, node)
-                        .thenCompose(outcome -> {
-                            require(
-                                    outcome.result() == Result.TAKEN || outcome.result() == Result.NOTHING_NEW,
-                                    outcome);
-                            return cluster.commands()
-                                    .operations()
-                                    .status(group, SimulatedCluster.addressOf(node), TIMEOUT);
-                        })
-                        .thenAccept(status -> require(hasNoOldState(status.oldVersions()), status.oldVersions()))));
+        Supplier<Optional<OldVersions>> status = () -> commands.status(node, group).map(ReplicaStatus::oldVersions);
+        cluster.await("Old versions of a state are not converted", () -> {
+            boolean isDone = status.get().filter(Rollouts::hasNoOldState).isPresent() || !membersOf(group).contains(node);
+            if (!isDone && random.chance(0.3)) { cluster.faults().handOver(); }
+            return isDone;
+        }, () -> group + " on " + node + ": " + status.get());
     }
 
     private static boolean hasNoOldState(OldVersions versions) {
@@ -73,30 +177,4 @@ cluster.commands().configurationOf(group).members().keySet().forEach(node -> act
                         .noneMatch(use -> use.place() == Place.SNAPSHOT || use.place() == Place.DISK_STORE);
     }
 
-    private static void require(boolean isDone, Object outcome) {
-        if (!isDone) {
-            throw new IllegalStateException(outcome.toString());
-        }
-    }
-
-
-private void updateTo(Release release) {
-cluster.count("RELEASE: " + release);
-SimulatedSystem system = cluster.world().boot(release.config(program));
-List<NodeId> machines = new ArrayList<>(cluster.nodes());
-machines.add(random.below(machines.size() + 1), SimulatedCluster.OPERATOR);
-for (NodeId machine : machines) {
-cluster.update(machine, system);
-cluster.clients().burstSoon(3);
-if (machine.equals(SimulatedCluster.OPERATOR)) {
-cluster.awaitOperations();
-cluster.commands().connectTo(cluster.nodes());
-cluster.setup().clients().forEach(client -> cluster.update(client, system));
-cluster.setup().clients().forEach(cluster::restart);
-} else {
-cluster.restart(machine);
-}
-cluster.world().runFor(Duration.ofMillis(random.between(100, 1_200)));
-}
-}
 }

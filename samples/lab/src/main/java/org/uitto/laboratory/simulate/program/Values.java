@@ -3,21 +3,19 @@ package org.uitto.laboratory.simulate.program;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.Removed;
 
 /** The commands, events, replies and states of a {@link Cart}. Only the immutable states copy their lists, so the others can alias a mutable state. */
-final class Values {
+public final class Values {
     private Values() {}
 
     /** The marker that is bound to the serializer of a run. */
-    interface Value {}
+    public interface Value {}
 
     /** The kinds of commands and events. {@link ReferenceModel} defines their meaning. */
-    enum Kind {
+    public enum Kind {
         GET,
         REFUSE,
         FAIL,
@@ -72,7 +70,7 @@ final class Values {
     }
 
     /** An immutable summary of an event. A state has that of its last event, so a durable state shows its cause. */
-    record Entry(Kind kind, long id, long seen, long millis, long digest) implements Value {
+    public record Entry(Kind kind, long id, long seen, long millis, long digest) implements Value {
         static final Entry NONE = new Entry(Kind.GET, 0, 0, 0, 0);
     }
 
@@ -95,7 +93,7 @@ final class Values {
     }
 
     /** A state, whose class depends on the program and the {@link Release}. */
-    interface State extends Value {
+    public interface State extends Value {
         List<Long> items();
 
         /** Returns a checksum of all events; 0 for the empty state. */
@@ -107,33 +105,8 @@ final class Values {
         Entry last();
     }
 
-    record State1(List<Long> items, long sum, long alarm, Entry last) implements State {
-        State1 {
-            items = List.copyOf(items);
-        }
-    }
 
-    /** Migrates the sum to a new field. */
-    record State2(List<Long> items, long sum, @Nullable String digits, long alarm, Entry last) implements State {
-        State2 {
-            items = List.copyOf(items);
-            digits = Objects.requireNonNullElse(digits, Long.toString(sum));
-            sum = Long.parseLong(digits);
-        }
-    }
 
-    /** Has only the new field. */
-    @Removed("sum")
-    record State3(List<Long> items, @Nullable String digits, long alarm, Entry last) implements State {
-        State3 {
-            items = List.copyOf(items);
-        }
-
-        @Override
-        public long sum() {
-            return digits == null ? 0 : Long.parseLong(digits);
-        }
-    }
 
     /** The same class in all releases. */
     static final class MutableState implements State {

@@ -1,0 +1,51 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.util.Optional;
+import org.uitto.laboratory.simulate.program.Program.Feature;
+import org.uitto.laboratory.simulate.program.Program.Style;
+
+/** The kinds of change in docs/operate/releases.md. A {@link Release} is a set of them. */
+enum Edit {
+    ADD_FIELD,
+    /** A constructor, or a {@code JacksonMigration}, fills the new field from the old one. */
+    FILL_FIELD,
+    REMOVE_MIGRATION,
+    REMOVE_JDK_FIELD,
+    CLASS_TO_RECORD,
+    WIDEN_TO_LONG,
+    WIDEN_TO_BOXED,
+    CHANGE_VIEWS,
+    RESTORE_VIEW,
+    RENAME_FIELD,
+    /** The command class gets another name, and an unused field. */
+    CHANGE_COMMAND,
+    USE_COMMAND_FIELD,
+    /** Classes are identified by their names instead of their ids. */
+    REMOVE_IDS,
+    /** The release cannot read the idle entity. */
+    BUG;
+
+    /** Returns the edit that the previous release must have. */
+    Optional<Edit> prerequisite() {
+        return switch (this) {
+            case FILL_FIELD -> Optional.of(ADD_FIELD);
+            case REMOVE_MIGRATION -> Optional.of(FILL_FIELD);
+            case WIDEN_TO_BOXED -> Optional.of(WIDEN_TO_LONG);
+            case RESTORE_VIEW -> Optional.of(CHANGE_VIEWS);
+            case USE_COMMAND_FIELD -> Optional.of(CHANGE_COMMAND);
+            default -> Optional.empty();
+        };
+    }
+
+    /** Returns whether a correct release of {@code program} can have this edit. */
+    boolean suits(Program program) {
+        return switch (this) {
+            case REMOVE_MIGRATION -> program.style() != Style.DURABLE_STATE; // Its retained events are old states.
+            case CHANGE_VIEWS -> program.has(Feature.VIEWS);
+            case RENAME_FIELD, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
+            case REMOVE_IDS -> program.has(Feature.NO_IDS);
+            case BUG -> false;
+            default -> true;
+        };
+    }
+}

@@ -1,0 +1,57 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Loads {@link VersionedState} for one release. Two versions of a part swap their names, which have equal lengths, so that the class files stay valid. */
+final class ReleaseClassLoader extends ClassLoader {
+    private static final String STATE = VersionedState.class.getName();
+    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard)([1-9])");
+
+    private final Map<String, Integer> versions;
+    private final Release release;
+
+    /** @param versions by the name of the part, without a number */
+    ReleaseClassLoader(Release release, Map<String, Integer> versions) {
+        super(ReleaseClassLoader.class.getClassLoader());
+        this.release = release;
+        this.versions = versions;
+    }
+
+    Release release() { return release; }
+
+@Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        Class<?> known = name.startsWith(STATE) ? findLoadedClass(name) : super.loadClass(name, resolve);
+        if (known != null) { return known; }
+        try (InputStream file = getParent().getResourceAsStream(swap(name).replace('.', '/') + ".class")) {
+            if (file == null) { throw new ClassNotFoundException(name); }
+            String content = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
+            byte[] code = (PART.matcher(name).find() ? swap(content) : content).getBytes(StandardCharsets.ISO_8859_1);
+            return defineClass(name, code, 0, code.length, VersionedState.class.getProtectionDomain());
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+
+    private String swap(String text) {
+        return PART.matcher(text).replaceAll(part -> {
+            int chosen = versions.getOrDefault(part.group(1), 1);
+            int found = Integer.parseInt(part.group(2));
+            return part.group(1) + (found == 1 ? chosen : found == chosen ? 1 : found);
+        });
+    }
+
+    /** Replicas compare their states only if their class files are equal, so these must differ between releases. */
+    @Override
+    public @Nullable InputStream getResourceAsStream(String name) {
+        InputStream file = super.getResourceAsStream(name);
+        return file != null && name.startsWith(STATE.replace('.', '/')) ? new SequenceInputStream(file, new ByteArrayInputStream(release.toString().getBytes(StandardCharsets.UTF_8))) : file;
+    }
+}

@@ -1,0 +1,33 @@
+package org.uitto.laboratory.simulate.program;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.apache.pekko.serialization.jackson.JacksonMigration;
+
+/** The Jackson migration of {@link Edit#FILL_FIELD}. */
+class StateMigration extends JacksonMigration {
+    @Override
+    public int currentVersion() { return 2; }
+
+    @Override
+    public JsonNode transform(int fromVersion, JsonNode json) {
+        ObjectNode total = (ObjectNode) json.get("total");
+        total.put("negated", currentVersion() == 1 ? 0 : -total.get("value").asLong());
+        return json;
+    }
+
+    /** The release before it, which reads the next version. */
+    static final class Forward extends StateMigration {
+        @Override
+        public int currentVersion() { return 1; }
+
+        @Override
+        public int supportedForwardVersion() { return 2; }
+    }
+
+    /** The release after it. */
+    static final class Refusing extends StateMigration {
+        @Override
+        public JsonNode transform(int fromVersion, JsonNode json) { throw new IllegalArgumentException("The migration of version " + fromVersion + " was removed"); }
+    }
+}

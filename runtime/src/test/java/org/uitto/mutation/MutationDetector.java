@@ -4,7 +4,8 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -15,7 +16,6 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SimulationFailure;
-import org.uitto.testkit.SimulationSearch;
 
 /** Runs a simulation or a test in a mutant's process, and prints the first failure in one line. */
 public final class MutationDetector {
@@ -30,16 +30,14 @@ public final class MutationDetector {
     /**
      * Runs the detector once.
      *
-     * @param arguments {@code seeds N}, {@code operator-seeds N}, {@code split-seeds N}, {@code program-seeds N} or {@code test CLASS}
+     * @param arguments {@code seeds N}, {@code PRESET-seeds N [SCRIPT]} or {@code test CLASS}
      */
     public static void main(String[] arguments) throws ReflectiveOperationException, InterruptedException {
         String[] words = arguments[0].split(" ", -1);
         Optional<String> noticed = switch (words[0]) {
             case "seeds" -> bySeeds(Long.parseLong(words[1]));
-            case "operator-seeds" -> byOperatorSeeds(Long.parseLong(words[1]));
-            case "split-seeds" -> bySplitSeeds(Long.parseLong(words[1]));
-            case "program-seeds" -> byProgramSeeds(Long.parseLong(words[1]));
-            default -> byTest(Class.forName(words[1]));
+            case "operator-seeds", "split-seeds", "program-seeds", "release-seeds" -> byPreset(words[0].replace("-seeds", ""), Long.parseLong(words[1]), List.of(words).subList(2, words.length));
+default -> byTest(Class.forName(words[1]));
         };
         noticed.ifPresent(what -> System.out.println(NOTICED + what));
         System.exit(0); // Stops any threads that the mutant left running.
@@ -64,33 +62,19 @@ public final class MutationDetector {
         return Optional.empty();
     }
 
-    private static Optional<String> byOperatorSeeds(long count) throws InterruptedException {
-        Duration unlimited = Duration.ofDays(1);
-        return SimulationSearch.runOperators(
-                        new SimulationSearch.Plan(1, count, unlimited, 1), unlimited, progress -> {})
-                .violation()
-                .map(found -> "operator seed " + found.seed() + ", " + summaryOf(found.failure()));
-    }
 
-    private static Optional<String> bySplitSeeds(long count) throws InterruptedException {
-        Duration unlimited = Duration.ofDays(1);
-        return SimulationSearch.runSplits(new SimulationSearch.Plan(1, count, unlimited, 1), unlimited, progress -> {})
-                .violation()
-                .map(found -> "split seed " + found.seed() + ", " + summaryOf(found.failure()));
-    }
 
     /** This simulation belongs to a module that is compiled later. */
-    private static Optional<String> byProgramSeeds(long count) throws ReflectiveOperationException {
-        Class<?> presets = Class.forName("org.uitto.laboratory.simulate.ClusterPreset");
-Method run = presets.getMethod("run", long.class);
+    private static Optional<String> byPreset(String preset, long count, List<String> script) throws ReflectiveOperationException {
+        Method run = Class.forName("org.uitto.laboratory.simulate.MutantSearch").getMethod("run", String.class, long.class, List.class);
         for (long seed = 1; seed <= count; seed++) {
             try {
-                run.invoke(presets.getField("PROGRAMS").get(null), seed);
+                run.invoke(null, preset.toUpperCase(Locale.ROOT) + "S", seed, script);
             } catch (InvocationTargetException e) {
                 if (!(e.getCause() instanceof SimulationFailure failure)) {
                     throw e;
                 }
-                return Optional.of("program seed " + seed + ", " + summaryOf(failure));
+                return Optional.of(preset + " seed " + seed + ", " + summaryOf(failure));
             }
         }
         return Optional.empty();

@@ -111,6 +111,6 @@ class MutationGateTest {
     }
 
     private static String bound(Mutation mutation) {
-        return mutation.witness().startsWith("test") ? "-" : mutation.witness().replaceFirst(".*seeds ", "") + " seeds";
+        return mutation.witness().startsWith("test") ? "-" : mutation.witness().split(" ", -1)[1] + " seeds";
     }
 }

@@ -12,14 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.Counter;
 import org.uitto.ReplicatedActor;
 import org.uitto.balance.BalanceGoal;
-import org.uitto.balance.NodesStatus;
 import org.uitto.balance.NodesStatus.State;
 import org.uitto.internal.registry.RegistryMessage;
 import org.uitto.internal.settings.RepairSettings;
@@ -27,9 +25,6 @@ import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.testkit.NetworkConditions;
-import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Automatic repair and balancing on simulated nodes, without any command of an operator unless a test says so. */
@@ -206,74 +201,9 @@ class RepairSimulationTest {
         cluster.awaitBalanced();
     }
 
-    @Tag("thorough")
-    @Test
-    void regainsFullReplicationAfterRandomFaults() {
-        LongStream.rangeClosed(1, 3).forEach(RepairSimulationTest::runWithFaults);
-    }
 
-    @Tag("long")
-    @Timeout(3_600)
-    @Test
-    void regainsFullReplicationInManySeeds() {
-        LongStream.range(1_000, 1_200).forEach(RepairSimulationTest::runWithFaults);
-    }
 
-    private static void runWithFaults(long seed) {
-        RepairCluster cluster = RepairCluster.of(seed, 4 + (int) (seed % 3), 3);
-        World world = cluster.world();
-        SeededRandom random = world.random("faults");
-        cluster.nodes().forEach(cluster::start);
-        cluster.startLoad();
-        world.network().conditions(NetworkConditions.drawn(random).milder());
-        for (int i = 0; i < 8; i++) {
-            // Most faults hit a move in progress, if there is one.
-            long endNanos =
-                    world.nowNanos() + Duration.ofSeconds(random.between(1, 35)).toNanos();
-            boolean hitsMove = random.chance(0.6);
-            while (world.nowNanos() < endNanos
-                    && !(hitsMove
-                            && cluster.groups.stream()
-                                    .anyMatch(group -> cluster.configuration(group)
-                                                    .members()
-                                                    .size()
-                                            > 3))) {
-                world.runFor(Duration.ofMillis(5));
-            }
-            if (random.chance(0.6) || cluster.up().size() < 3) {
-                heal(cluster);
-            }
-            NodeId any = n(1 + random.below(cluster.nodes().size()));
-            NodeId victim = cluster.status()
-                    .filter(status -> random.chance(0.4))
-                    .map(NodesStatus::coordinator)
-                    .orElse(any);
-            switch (random.below(4)) {
-                case 0 -> world.node(victim).pause();
-                case 1 -> world.network().isolate(victim);
-                case 2 ->
-                    world.network()
-                            .partition(
-                                    List.of(victim),
-                                    cluster.nodes().stream()
-                                            .filter(node -> random.chance(0.5))
-                                            .toList());
-                default -> cluster.kill(victim);
-            }
-        }
-        heal(cluster);
-        world.network().conditions(NetworkConditions.calm());
-        cluster.run(5);
-        cluster.kill(n(1 + random.below(cluster.nodes().size())));
-        cluster.awaitBalanced();
-        cluster.verify(true);
-    }
 
-    private static void heal(RepairCluster cluster) {
-        cluster.world().network().healAll();
-        cluster.nodes().forEach(node -> cluster.world().node(node).resume());
-        cluster.nodes().forEach(cluster::start);
-    }
 
     /** Each group runs on its members and, if it will lose one, on six spare nodes, because 300,000 replicas do not fit into one process. */
     @Tag("long")

@@ -137,7 +137,7 @@ final class ConcurrentOperations {
             cluster.require(isUnavailable && !cluster.isFailureFree(), "A rebuild failed", failure);
             return;
         }
-        cluster.require(report.changedCount() == 0, "A rebuild with the same handler changed a state", report);
+        cluster.require(report.changedCount() == 0 || cluster.workload().mayRebuildChangeStates(), "A rebuild with the same handler changed a state", report);
         boolean mayLackEvents = !cluster.isFailureFree() || !setup.keepsEvents();
         boolean mayLackClasses = setup.operations().contains(Operation.UPDATE);
         for (String reason : report.refusals().values()) {

@@ -158,6 +158,9 @@ rollouts.deployNext();
     }
 
     @Override
+public boolean mayRebuildChangeStates() { return rollouts.mayHaveOtherFields(); }
+
+@Override
     public Optional<String> nextToErase() { return Optional.of(cluster.clients().anyEntity()); }
 
     @Override

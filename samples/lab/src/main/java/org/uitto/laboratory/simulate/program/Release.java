@@ -3,6 +3,7 @@ package org.uitto.laboratory.simulate.program;
 import com.typesafe.config.ConfigFactory;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.Currency;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
+import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Change;
@@ -102,15 +104,17 @@ public final class Release {
         return SimulationConfig.of(ConfigFactory.parseString(String.join("\n", lines))).withClasses(loader);
     }
 
-    /** The command keeps its id, because its name changes. */
+    /** The command keeps its id, because its name changes. Only a class without an id declares the JDK classes of its fields. */
     private List<String> kryoIds() {
-        List<String> lines = new ArrayList<>();
+        boolean allowsNames = !program.has(Operation.UPGRADE);
+List<String> lines = new ArrayList<>();
         lines.add(setting("uitto.kryo.registrations", has(Edit.CHANGE_COMMAND) ? Values.Command2.class : Values.Command1.class, FIRST_KRYO_ID));
         Stream.concat(
                 Stream.of(VersionedState.class, Kind.class, Action.class, Change.class, Entry.class, View.class, Values.MutableState.class, Values.AdaptedChange.class, Values.AdaptedState.class),
                 Stream.of(VersionedState.class.getRecordComponents()).map(RecordComponent::getType))
-            .forEach(type -> lines.add(setting(has(Edit.REMOVE_IDS) ? "uitto.kryo.former-ids" : "uitto.kryo.registrations", type, FIRST_KRYO_ID + lines.size())));
-        return lines;
+            .forEach(type -> lines.add(setting(has(Edit.REMOVE_IDS) || (type == VersionedState.Alarm1.class && allowsNames) ? "uitto.kryo.former-ids" : "uitto.kryo.registrations", type, FIRST_KRYO_ID + lines.size())));
+        if (!allowsNames) { lines.add(setting("uitto.kryo.registrations", Currency.class, FIRST_KRYO_ID - 1)); }
+return lines;
     }
 
     private static String setting(String path, Class<?> type, Object value) { return path + ".\"" + type.getName() + "\" = " + value; }

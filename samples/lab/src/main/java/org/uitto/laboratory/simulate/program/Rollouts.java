@@ -61,7 +61,12 @@ final class Rollouts {
     /** Returns false for a node to which a load balancer sends no requests. */
     boolean mayServe(EntityProcess process) { return !refusedCanary.equals(Optional.of(process.process().id())); }
 
-    /** Deploys a release with a few edits, and may roll it back. A faulty one may come first. */
+    /** Returns whether a release may run on states in which a later one has filled or removed a field. The model checks neither field. */
+boolean mayHaveOtherFields() {
+return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD).anyMatch(edit -> systems.keySet().stream().map(edits -> edits.contains(edit)).distinct().count() > 1);
+}
+
+/** Deploys a release with a few edits, and may roll it back. A faulty one may come first. */
     void deployNext() {
         if (random.chance(0.8)) { // Otherwise the next release probably computes all states from the log.
             forEachReplica(this::requestSnapshot);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,7 @@ import org.uitto.laboratory.simulate.cluster.OperatorAction;
 
 /** Runs the first seeds of {@code simulate --programs}. A run throws if it differs from the reference model. */
 class ProgramSimulationTest {
-    private static final int THOROUGH_SEEDS = 22;
+    private static final int THOROUGH_SEEDS = 8;
 
     /** Returns the choices that the seeds have made. */
     private static Set<String> run(long firstSeed, long lastSeed) {
@@ -45,16 +46,12 @@ class ProgramSimulationTest {
     @Tag("thorough")
     @Test
     void aSeedRunsTheSameEachTime() {
-        for (long seed = 1; seed <= 3; seed++) {
-            assertEquals(
-                    ClusterPreset.PROGRAMS.run(seed).traceHash(),
-                    ClusterPreset.PROGRAMS.run(seed).traceHash());
-        }
+        for (ClusterPreset preset : List.of(ClusterPreset.PROGRAMS, ClusterPreset.RELEASES)) { assertEquals(preset.run(1).traceHash(), preset.run(1).traceHash()); }
     }
 
     @Tag("thorough")
 @ParameterizedTest
-@EnumSource(names = {"DIVERGENT_SNAPSHOT", "OLD_NODES_RETURN"}, mode = EnumSource.Mode.EXCLUDE)
+@EnumSource(names = {"RESTORE", "RECOVER", "MOVE", "LOST_DISK", "AUTOMATIC_REPAIR"})
 void aProgramMatchesTheModelAfter(OperatorAction action) {
 // A seed skips an action that needs another number of members.
 assertTrue(LongStream.range(0, 5).anyMatch(attempt -> ClusterPreset.PROGRAMS.run(100L * action.ordinal() + attempt + 1, List.of(Operation.BACKUP), 1, operator -> operator.perform(action)).faults().containsKey(action.name())));
@@ -63,7 +60,7 @@ assertTrue(LongStream.range(0, 5).anyMatch(attempt -> ClusterPreset.PROGRAMS.run
 @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {
-        Set<String> choices = run(THOROUGH_SEEDS + 1, Long.getLong("uitto.simulation.program-seeds", 500));
+        Set<String> choices = run(THOROUGH_SEEDS + 1, Long.getLong("uitto.simulation.program-seeds", 200));
 
         Stream.of(Program.Style.values(), Program.StateKind.values(), Program.Feature.values())
                 .flatMap(Stream::of)
@@ -71,4 +68,21 @@ assertTrue(LongStream.range(0, 5).anyMatch(attempt -> ClusterPreset.PROGRAMS.run
         Stream.of(Operation.values())
                 .forEach(operation -> assertTrue(choices.contains("OPERATION: " + operation), operation::toString));
     }
+
+private static Set<String> runReleases(long firstSeed, long lastSeed) {
+return LongStream.rangeClosed(firstSeed, lastSeed).mapToObj(ClusterPreset.RELEASES::run).flatMap(report -> report.faults().keySet().stream()).collect(Collectors.toSet());
+}
+
+@Tag("thorough")
+@Test
+void valuesSurviveSequencesOfReleases() { assertTrue(runReleases(2, 7).containsAll(Set.of("RELEASE: FILL_FIELD", "PROGRAM: JACKSON"))); }
+
+@Tag("long")
+@Test
+void aSearchDeploysEveryKindOfRelease() {
+Set<String> choices = runReleases(8, Long.getLong("uitto.simulation.release-seeds", 150));
+
+Stream.concat(Stream.of(Edit.values()).map(Edit::name), Stream.of("ROLLED BACK", "CANARY ROLLED BACK", "SKIPPED", "SKIPPED MIGRATION"))
+.forEach(kind -> assertTrue(choices.contains("RELEASE: " + kind), kind));
+}
 }

@@ -39,7 +39,10 @@ public interface Workload {
         return true;
     }
 
-    /** Returns the next entity to erase, if there is one. */
+    /** Returns whether a rebuild may change a state, although the event handler is the same. */
+default boolean mayRebuildChangeStates() { return false; }
+
+/** Returns the next entity to erase, if there is one. */
     Optional<String> nextToErase();
 
     /** Called when an erasure is committed, and again when it is reported as complete. */

@@ -42,7 +42,7 @@ class OperatorSimulationTest {
 @ParameterizedTest
 @EnumSource(names = "OLD_NODES_RETURN", mode = EnumSource.Mode.EXCLUDE)
 void keepsTheInvariantsAfter(OperatorAction action) {
-assertTrue(LongStream.rangeClosed(1, 10).anyMatch(attempt -> performs(100L * action.ordinal() + attempt, action)));
+assertTrue(LongStream.rangeClosed(1, 10).anyMatch(attempt -> performs(100L * action.name().length() + attempt, action)));
 }
 
 /** A seed skips an action that needs another number of members. */

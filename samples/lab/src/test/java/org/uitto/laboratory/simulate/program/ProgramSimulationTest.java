@@ -54,7 +54,7 @@ class ProgramSimulationTest {
 @EnumSource(names = {"RESTORE", "RECOVER", "MOVE", "LOST_DISK", "AUTOMATIC_REPAIR"})
 void aProgramMatchesTheModelAfter(OperatorAction action) {
 // A seed skips an action that needs another number of members.
-assertTrue(LongStream.range(0, 5).anyMatch(attempt -> ClusterPreset.PROGRAMS.run(100L * action.ordinal() + attempt + 1, List.of(Operation.BACKUP), 1, operator -> operator.perform(action)).faults().containsKey(action.name())));
+assertTrue(LongStream.range(0, 5).anyMatch(attempt -> ClusterPreset.PROGRAMS.run(100L * action.name().length() + attempt + 1, List.of(Operation.BACKUP), 1, operator -> operator.perform(action)).faults().containsKey(action.name())));
 }
 
 @Tag("long")

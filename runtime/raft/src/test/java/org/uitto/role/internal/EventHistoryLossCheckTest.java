@@ -29,6 +29,7 @@ class EventHistoryLossCheckTest {
     private final Map<String, LongPredicate> histories = new HashMap<>();
     private long oldestKeptMillis;
     private long nanos;
+private ByteString events = ByteString.fromString("event");
     private long lastIndex = CHANGE_INDEX;
     private final EventHistoryLossCheck check =
             new EventHistoryLossCheck(new GroupId("g"), this::read, () -> oldestKeptMillis, () -> nanos, Runnable::run);
@@ -42,7 +43,7 @@ class EventHistoryLossCheckTest {
         while (index < lastIndex && !has.test(index)) {
             index++;
         }
-        return CompletableFuture.completedFuture(new EventPage(index, index, index, ByteString.fromString("event")));
+        return CompletableFuture.completedFuture(new EventPage(index, index, index, events));
     }
 
     private static Map<NodeId, Member> members(String nodes) {
@@ -154,4 +155,16 @@ class EventHistoryLossCheckTest {
 
         assertTrue(mayMove("abc", "abd"));
     }
+
+@Test
+void waitsForARangeWithoutEventsIfEventsNeverExpire() {
+oldestKeptMillis = Long.MIN_VALUE;
+events = ByteString.emptyByteString();
+histories.put("a", index -> true);
+histories.put("d", index -> index > 10);
+assertFalse(mayMove("a", "d"));
+
+histories.put("d", index -> true);
+assertTrue(mayMove("a", "d"));
+}
 }

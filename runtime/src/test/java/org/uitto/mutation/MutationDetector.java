@@ -36,8 +36,12 @@ public final class MutationDetector {
         String[] words = arguments[0].split(" ", -1);
         Optional<String> noticed = switch (words[0]) {
             case "seeds" -> bySeeds(Long.parseLong(words[1]));
-            case "operator-seeds", "split-seeds", "program-seeds", "release-seeds" -> byPreset(words[0].replace("-seeds", ""), Long.parseLong(words[1]), List.of(words).subList(2, words.length));
-default -> byTest(Class.forName(words[1]));
+            case "operator-seeds", "split-seeds", "program-seeds", "release-seeds" ->
+                byPreset(
+                        words[0].replace("-seeds", ""),
+                        Long.parseLong(words[1]),
+                        List.of(words).subList(2, words.length));
+            default -> byTest(Class.forName(words[1]));
         };
         noticed.ifPresent(what -> System.out.println(NOTICED + what));
         System.exit(0); // Stops any threads that the mutant left running.
@@ -62,11 +66,11 @@ default -> byTest(Class.forName(words[1]));
         return Optional.empty();
     }
 
-
-
     /** This simulation belongs to a module that is compiled later. */
-    private static Optional<String> byPreset(String preset, long count, List<String> script) throws ReflectiveOperationException {
-        Method run = Class.forName("org.uitto.laboratory.simulate.MutantSearch").getMethod("run", String.class, long.class, List.class);
+    private static Optional<String> byPreset(String preset, long count, List<String> script)
+            throws ReflectiveOperationException {
+        Method run = Class.forName("org.uitto.laboratory.simulate.MutantSearch")
+                .getMethod("run", String.class, long.class, List.class);
         for (long seed = 1; seed <= count; seed++) {
             try {
                 run.invoke(null, preset.toUpperCase(Locale.ROOT) + "S", seed, script);

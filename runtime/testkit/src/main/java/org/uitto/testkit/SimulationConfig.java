@@ -46,9 +46,11 @@ public final class SimulationConfig {
     }
 
     /** Returns this configuration for an application whose classes come from {@code classes}. */
-public SimulationConfig withClasses(ClassLoader classes) { return new SimulationConfig(config, new LeanLoader(classes)); }
+    public SimulationConfig withClasses(ClassLoader classes) {
+        return new SimulationConfig(config, new LeanLoader(classes));
+    }
 
-Config config() {
+    Config config() {
         return config;
     }
 

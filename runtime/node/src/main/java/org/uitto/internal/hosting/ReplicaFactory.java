@@ -214,11 +214,16 @@ final class ReplicaFactory {
      */
     private BiConsumer<String, ReplicaInput> toReplicasOf(GroupId group) {
         RemoteReplicas replicas = new RemoteReplicas(environment, group, proxies.contactsOf(group), Optional.empty());
-        return (contact, message) -> ReplicaAddress.parse(contact)
-                .ifPresent(address -> {
-if (address.isExact()) { replicas.at(contact).tell(message); } else {
-environment.remoting().select(settings.members().replicaPath(group, address)).tell(message, org.apache.pekko.actor.ActorRef.noSender()); }
-});
+        return (contact, message) -> ReplicaAddress.parse(contact).ifPresent(address -> {
+            if (address.isExact()) {
+                replicas.at(contact).tell(message);
+            } else {
+                environment
+                        .remoting()
+                        .select(settings.members().replicaPath(group, address))
+                        .tell(message, org.apache.pekko.actor.ActorRef.noSender());
+            }
+        });
     }
 
     /** One start of a replica: the parts that it shares with its Raft actor. */

@@ -243,8 +243,11 @@ public final class EventHistoryLossCheck implements RoleObserver {
                                     return own.firstIndex();
                                 }
                                 // A reader cannot know that a missing range had no events, and would fail there.
-boolean needsAll = change.hasNewVoters && oldestKeptMillis.getAsLong() == Long.MIN_VALUE;
-boolean isNeeded = needsAll || (!other.events().isEmpty() && other.timeMillis() >= oldestKeptMillis.getAsLong());
+                                boolean needsAll =
+                                        change.hasNewVoters && oldestKeptMillis.getAsLong() == Long.MIN_VALUE;
+                                boolean isNeeded = needsAll
+                                        || (!other.events().isEmpty()
+                                                && other.timeMillis() >= oldestKeptMillis.getAsLong());
                                 return isNeeded ? from : other.lastIndex() + 1;
                             })
                             .orElse(from));

@@ -29,7 +29,7 @@ class EventHistoryLossCheckTest {
     private final Map<String, LongPredicate> histories = new HashMap<>();
     private long oldestKeptMillis;
     private long nanos;
-private ByteString events = ByteString.fromString("event");
+    private ByteString events = ByteString.fromString("event");
     private long lastIndex = CHANGE_INDEX;
     private final EventHistoryLossCheck check =
             new EventHistoryLossCheck(new GroupId("g"), this::read, () -> oldestKeptMillis, () -> nanos, Runnable::run);
@@ -156,15 +156,15 @@ private ByteString events = ByteString.fromString("event");
         assertTrue(mayMove("abc", "abd"));
     }
 
-@Test
-void waitsForARangeWithoutEventsIfEventsNeverExpire() {
-oldestKeptMillis = Long.MIN_VALUE;
-events = ByteString.emptyByteString();
-histories.put("a", index -> true);
-histories.put("d", index -> index > 10);
-assertFalse(mayMove("a", "d"));
+    @Test
+    void waitsForARangeWithoutEventsIfEventsNeverExpire() {
+        oldestKeptMillis = Long.MIN_VALUE;
+        events = ByteString.emptyByteString();
+        histories.put("a", index -> true);
+        histories.put("d", index -> index > 10);
+        assertFalse(mayMove("a", "d"));
 
-histories.put("d", index -> true);
-assertTrue(mayMove("a", "d"));
-}
+        histories.put("d", index -> true);
+        assertTrue(mayMove("a", "d"));
+    }
 }

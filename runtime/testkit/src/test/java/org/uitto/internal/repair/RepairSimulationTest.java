@@ -201,10 +201,6 @@ class RepairSimulationTest {
         cluster.awaitBalanced();
     }
 
-
-
-
-
     /** Each group runs on its members and, if it will lose one, on six spare nodes, because 300,000 replicas do not fit into one process. */
     @Tag("long")
     @Timeout(1_800)

@@ -27,8 +27,8 @@ public enum ClusterPreset {
     OPERATORS,
     /** A generated program, with any operations and actions. */
     PROGRAMS,
-/** A generated program, with a sequence of releases. */
-RELEASES;
+    /** A generated program, with a sequence of releases. */
+    RELEASES;
 
     /**
      * Runs a seed.
@@ -41,23 +41,46 @@ RELEASES;
             case ENTITIES -> draw(random, Operation.MOVE, Operation.MOVE, Operation.REBUILD, Operation.CHANGE_STORE);
             case SPLITS -> draw(random, Operation.SPLIT, Operation.SPLIT, Operation.REBUILD, Operation.UPGRADE);
             case OPERATORS -> random.chance(0.15) ? List.of(Operation.SPLIT) : List.of();
-            case RELEASES -> Stream.generate(() -> Stream.of(Operation.UPDATE, Draws.any(random, List.of(Operation.SPLIT, Operation.SPLIT, Operation.REBUILD, Operation.ERASE, Operation.MOVE, Operation.BACKUP)))).limit(3).flatMap(pair -> pair).toList();
-case PROGRAMS -> draw(random, Draws.any(random, List.of(Operation.REBUILD, Operation.UPDATE, Operation.BACKUP)), Operation.values());
+            case RELEASES ->
+                Stream.generate(() -> Stream.of(
+                                Operation.UPDATE,
+                                Draws.any(
+                                        random,
+                                        List.of(
+                                                Operation.SPLIT,
+                                                Operation.SPLIT,
+                                                Operation.REBUILD,
+                                                Operation.ERASE,
+                                                Operation.MOVE,
+                                                Operation.BACKUP))))
+                        .limit(3)
+                        .flatMap(pair -> pair)
+                        .toList();
+            case PROGRAMS ->
+                draw(
+                        random,
+                        Draws.any(random, List.of(Operation.REBUILD, Operation.UPDATE, Operation.BACKUP)),
+                        Operation.values());
         };
         int actionCount = this == OPERATORS ? 6 : (this == SPLITS || this == PROGRAMS) && random.chance(0.4) ? 2 : 0;
         return run(seed, operations, actionCount, SimulatedOperator::performAny);
     }
 
     /** Runs this preset's workload with the given operations and actions. The seed chooses the rest. */
-    public RaftSimulation.Report run(long seed, List<Operation> operations, int actionCount, Consumer<SimulatedOperator> action) {
+    public RaftSimulation.Report run(
+            long seed, List<Operation> operations, int actionCount, Consumer<SimulatedOperator> action) {
         World world = World.ofSeed(seed);
         SeededRandom random = world.random("setup for " + this);
         if (this == PROGRAMS || this == RELEASES) {
-            int version = operations.contains(Operation.UPGRADE) ? (int) random.between(ProtocolVersion.FOURTH, ProtocolVersion.PRESENT - 1) : ProtocolVersion.PRESENT;
+            int version = operations.contains(Operation.UPGRADE)
+                    ? (int) random.between(ProtocolVersion.FOURTH, ProtocolVersion.PRESENT - 1)
+                    : ProtocolVersion.PRESENT;
             ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.5, true, version);
             return ClusterSimulation.run(ProgramWorkload.cluster(world, setup), action);
         }
-        int version = random.chance(0.5) ? (int) random.between(ProtocolVersion.FIRST, ProtocolVersion.THIRD) : ProtocolVersion.PRESENT;
+        int version = random.chance(0.5)
+                ? (int) random.between(ProtocolVersion.FIRST, ProtocolVersion.THIRD)
+                : ProtocolVersion.PRESENT;
         ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.9, random.chance(0.5), version);
         return ClusterSimulation.run(ChainWorkload.cluster(world, setup), action);
     }
@@ -71,5 +94,7 @@ case PROGRAMS -> draw(random, Draws.any(random, List.of(Operation.REBUILD, Opera
         return operations;
     }
 
-    String flag() { return "--" + name().toLowerCase(Locale.ROOT); }
+    String flag() {
+        return "--" + name().toLowerCase(Locale.ROOT);
+    }
 }

@@ -100,8 +100,11 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " state and event with a reference model.")
     private boolean programs;
 
-@Option(names = "--releases", description = "Like --programs, with a sequence of releases of the application, canaries and rollbacks: every acknowledged value survives, or the release is refused before it serves.")
-private boolean releases;
+    @Option(
+            names = "--releases",
+            description =
+                    "Like --programs, with a sequence of releases of the application, canaries and rollbacks: every acknowledged value survives, or the release is refused before it serves.")
+    private boolean releases;
 
     @ArgGroup(exclusive = false)
     private @Nullable ScaleOptions scale;
@@ -226,7 +229,9 @@ private boolean releases;
 
     private SimulationSearch.Result run(SimulationSearch.Plan plan, Consumer<SimulationSearch.Result> progress)
             throws InterruptedException {
-        return presets().isEmpty() ? SimulationSearch.run(plan, PROGRESS_INTERVAL, progress) : SimulationSearch.run(plan, presets().get(0)::run, PROGRESS_INTERVAL, progress);
+        return presets().isEmpty()
+                ? SimulationSearch.run(plan, PROGRESS_INTERVAL, progress)
+                : SimulationSearch.run(plan, presets().get(0)::run, PROGRESS_INTERVAL, progress);
     }
 
     private void explain(Violation violation) {
@@ -242,9 +247,22 @@ private boolean releases;
     }
 
     /** Returns the given flags that select a workload. */
-    private List<String> workloads() { return presets().stream().map(ClusterPreset::flag).sorted().toList(); }
+    private List<String> workloads() {
+        return presets().stream().map(ClusterPreset::flag).sorted().toList();
+    }
 
-private List<ClusterPreset> presets() { return Map.of(ClusterPreset.ENTITIES, entities, ClusterPreset.OPERATORS, operators, ClusterPreset.SPLITS, splits, ClusterPreset.PROGRAMS, programs, ClusterPreset.RELEASES, releases)
+    private List<ClusterPreset> presets() {
+        return Map.of(
+                        ClusterPreset.ENTITIES,
+                        entities,
+                        ClusterPreset.OPERATORS,
+                        operators,
+                        ClusterPreset.SPLITS,
+                        splits,
+                        ClusterPreset.PROGRAMS,
+                        programs,
+                        ClusterPreset.RELEASES,
+                        releases)
                 .entrySet()
                 .stream()
                 .filter(Map.Entry::getValue)

@@ -20,14 +20,24 @@ public final class MutantSearch {
      */
     public static void run(String presetName, long seed, List<String> script) {
         ClusterPreset preset = ClusterPreset.valueOf(presetName);
-        if (script.isEmpty()) { preset.run(seed); return; }
-        List<Operation> operations = script.stream().filter(word -> Character.isLowerCase(word.charAt(0))).map(word -> Operation.valueOf(word.toUpperCase(Locale.ROOT))).toList();
+        if (script.isEmpty()) {
+            preset.run(seed);
+            return;
+        }
+        List<Operation> operations = script.stream()
+                .filter(word -> Character.isLowerCase(word.charAt(0)))
+                .map(word -> Operation.valueOf(word.toUpperCase(Locale.ROOT)))
+                .toList();
         Deque<String> actions = new ArrayDeque<>(script.subList(operations.size(), script.size()));
         preset.run(seed, operations, actions.size(), operator -> {
             String action = actions.remove();
             if (action.contains("+")) {
-                operator.mix(Stream.of(action.split("\\+", -1)).map(MixedOperations.Step::valueOf).toList());
-            } else { operator.perform(OperatorAction.valueOf(action)); }
+                operator.mix(Stream.of(action.split("\\+", -1))
+                        .map(MixedOperations.Step::valueOf)
+                        .toList());
+            } else {
+                operator.perform(OperatorAction.valueOf(action));
+            }
         });
     }
 }

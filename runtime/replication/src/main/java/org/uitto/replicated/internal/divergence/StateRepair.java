@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.uitto.node.ReplicaAddress;
 import org.uitto.log.NodeId;
+import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage;
@@ -190,8 +190,8 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         if (!isNew) {
             return;
         }
-        
-snapshots.setStateValid(false);
+
+        snapshots.setStateValid(false);
         String message = "The state of this replica has diverged from the majority at index " + result.index() + ". ";
         if (wasReplaced) {
             long waitSeconds = MIN_BACKOFF.toSeconds() << Math.min(failures, MAX_DOUBLINGS);
@@ -223,8 +223,10 @@ snapshots.setStateValid(false);
             Participant source =
                     verdict.sources().get(requestCount++ % verdict.sources().size());
             // The source may have restarted, and a later sample that matches names no new address.
-boolean isRepeat = requestCount > verdict.sources().size();
-exchange.request(isRepeat ? ReplicaAddress.withoutStart(source.contact()) : source.contact(), snapshots.latestIndex());
+            boolean isRepeat = requestCount > verdict.sources().size();
+            exchange.request(
+                    isRepeat ? ReplicaAddress.withoutStart(source.contact()) : source.contact(),
+                    snapshots.latestIndex());
         }
         if (!isRetryScheduled) {
             isRetryScheduled = true;

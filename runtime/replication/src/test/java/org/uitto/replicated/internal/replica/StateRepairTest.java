@@ -179,13 +179,15 @@ class StateRepairTest {
         assertSent(new SnapshotOffer(HERE.node(), snapshotAt(2)));
     }
 
-@Test
-void asksAnyIncarnationOfASourceThatDoesNotReply() throws Exception {
-reportDivergence(2);
-assertSent(new SnapshotRequest(HERE, 0));
+    @Test
+    void asksAnyIncarnationOfASourceThatDoesNotReply() throws Exception {
+        reportDivergence(2);
+        assertSent(new SnapshotRequest(HERE, 0));
 
-harness.replica.tell(new Comparison(new StateComparisonMessage.RetryRepair()));
+        harness.replica.tell(new Comparison(new StateComparisonMessage.RetryRepair()));
 
-assertEquals(new Sent("b:1", new Comparison(new SnapshotRequest(HERE, 0))), sent.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-}
+        assertEquals(
+                new Sent("b:1", new Comparison(new SnapshotRequest(HERE, 0))),
+                sent.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+    }
 }

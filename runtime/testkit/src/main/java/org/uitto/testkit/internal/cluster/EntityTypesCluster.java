@@ -41,7 +41,6 @@ public class EntityTypesCluster extends SimulatedCluster {
     private final Map<NodeId, Map<String, SimulatedEntityType<?>>> types = new HashMap<>();
     private final Story story;
     private final FaultInjector faults;
-    
 
     /** Starts the nodes and the client, so an overriding method must not depend on a subclass's constructor. */
     @SuppressWarnings("this-escape")
@@ -105,8 +104,6 @@ public class EntityTypesCluster extends SimulatedCluster {
         });
     }
 
-
-
     /** Kills the process of a node or of the client, if it runs, and starts another. */
     public void restart(NodeId machine) {
         world().node(machine).kill();
@@ -139,7 +136,7 @@ public class EntityTypesCluster extends SimulatedCluster {
 
     @Override
     protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId group) {
-        
+
         RaftInvariants invariants =
                 Objects.requireNonNullElseGet(checkedGroups().get(group), () -> check(group, nodes()));
         return observe(
@@ -149,8 +146,10 @@ public class EntityTypesCluster extends SimulatedCluster {
                 List.of(faults.observeNextIncarnation(process.id(), InjectedBug.NONE)));
     }
 
-/** Runs the simulation to find out what the cluster still has to do; empty if nothing. */
-public Optional<String> pendingWork() { return new PendingWork(this, client().operations()).find(this::groups, group -> nodes()); }
+    /** Runs the simulation to find out what the cluster still has to do; empty if nothing. */
+    public Optional<String> pendingWork() {
+        return new PendingWork(this, client().operations()).find(this::groups, group -> nodes());
+    }
 
     private List<String> groups() {
         return Objects.requireNonNull(types.get(CLIENT)).values().stream()
@@ -158,8 +157,6 @@ public Optional<String> pendingWork() { return new PendingWork(this, client().op
                 .map(EntityGroup::name)
                 .toList();
     }
-
-
 
     private <T> T join(CompletionStage<T> stage) {
         return Platform.of(system().system()).join(stage);

@@ -17,7 +17,7 @@ import org.uitto.testkit.internal.invariants.RaftInvariants;
 
 /** Finds undelivered messages and lagging replicas, and fails at a parked message or a divergent replica. */
 public record PendingWork(SimulatedCluster cluster, Operations operations) {
-private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
     /** Runs the simulation to find out what the cluster still has to do; empty if nothing. */
     public Optional<String> find(Supplier<List<String>> groups, Function<String, Collection<NodeId>> members) {
@@ -79,5 +79,4 @@ private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
     private <T> T join(CompletionStage<T> stage) {
         return Platform.of(cluster.system().system()).join(stage);
     }
-
 }

@@ -32,8 +32,6 @@ final class ChainRequests {
     /** The longest wait of a command in a run without faults. */
     private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
-    
-
     private final EntityCluster cluster;
     private final World world;
     private final EntityHistories histories;
@@ -50,37 +48,45 @@ final class ChainRequests {
     /** For each tell without an outcome, the action that sends an ask behind it. The ask's reply completes the tell. */
     private final Map<Integer, Runnable> openTells = new TreeMap<>();
 
-    
     private boolean mustSucceed;
     private int requestCount;
 
-ChainRequests(EntityCluster cluster, EntityHistories histories, CommandInvariants commands) {
-this.cluster = cluster; this.world = cluster.world(); this.histories = histories; this.commands = commands; this.clients = cluster.clients(); this.random = world.random("requests"); this.mustSucceed = cluster.isFailureFree(); }
+    ChainRequests(EntityCluster cluster, EntityHistories histories, CommandInvariants commands) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+        this.histories = histories;
+        this.commands = commands;
+        this.clients = cluster.clients();
+        this.random = world.random("requests");
+        this.mustSucceed = cluster.isFailureFree();
+    }
 
     int requestCount() {
         return requestCount;
     }
 
-/** Waits until every request has an outcome, except tells and those of crashed processes. */
-private void awaitOutcomes() {
-world.runFor(Duration.ZERO); // Sends the requests that are due.
-cluster.await("Requests have no outcome without faults", () -> waiting.stream().noneMatch(sender -> sender.process().isAlive()), () -> waiting);
-}
+    /** Waits until every request has an outcome, except tells and those of crashed processes. */
+    private void awaitOutcomes() {
+        world.runFor(Duration.ZERO); // Sends the requests that are due.
+        cluster.await(
+                "Requests have no outcome without faults",
+                () -> waiting.stream().noneMatch(sender -> sender.process().isAlive()),
+                () -> waiting);
+    }
 
-/** Sends a command from some nodes, which makes them learn the layout before any split. */
-void connect() {
-clients.senders().stream().skip(cluster.nodes().size() - 1L).forEach(node -> clients.on(node, sender -> append(sender, clients.anyEntity())));
-awaitOutcomes();
-}
-
-
-
+    /** Sends a command from some nodes, which makes them learn the layout before any split. */
+    void connect() {
+        clients.senders().stream()
+                .skip(cluster.nodes().size() - 1L)
+                .forEach(node -> clients.on(node, sender -> append(sender, clients.anyEntity())));
+        awaitOutcomes();
+    }
 
     /** Makes each node write, read and count, all of which must succeed. */
     void checkService() {
         awaitOutcomes();
-mustSucceed = true;
-clients.senders()
+        mustSucceed = true;
+        clients.senders()
                 .forEach(node -> clients.on(node, sender -> {
                     String id = clients.anyEntity();
                     read(sender, id, Consistency.linearizable(), histories.acknowledgedCount(id));
@@ -88,12 +94,8 @@ clients.senders()
                 }));
         clients.on(cluster.setup().clients().get(1), this::count);
         openTells.values().forEach(Runnable::run);
-awaitOutcomes();
+        awaitOutcomes();
     }
-
-
-
-
 
     void request(EntityProcess sender, String id) {
         switch (random.below(20)) {
@@ -118,13 +120,11 @@ awaitOutcomes();
         long deadline = random.chance(0.2) ? sender.process().clock().millis() + random.between(1, 2_000) : 0;
         long sentNanos = world.nowNanos();
         boolean isTimed = !clients.isIdle() && mustSucceed;
-        CompletionStage<Result> outcome = commands
-                .send(
-                        sender.process().id(),
-                        sender.entities(HashChain.KEY).ref(),
-                        isTell,
-                        replyTo -> new ShardingEnvelope<>(
-                                entityId, new Command.Append(id, deadline, rule, replyTo.narrow())));
+        CompletionStage<Result> outcome = commands.send(
+                sender.process().id(),
+                sender.entities(HashChain.KEY).ref(),
+                isTell,
+                replyTo -> new ShardingEnvelope<>(entityId, new Command.Append(id, deadline, rule, replyTo.narrow())));
         if (isTell) {
             openTells.put(id, () -> sender.process().execute(() -> append(sender, entityId)));
         }
@@ -149,7 +149,8 @@ awaitOutcomes();
                     id,
                     sender.process(),
                     pause);
-            if (!clients.isIdle() && random.chance(0.15)) { // Right after a reply, the other replicas are most likely to lag.
+            if (!clients.isIdle()
+                    && random.chance(0.15)) { // Right after a reply, the other replicas are most likely to lag.
                 readWithToken(sender, entityId);
             }
         });
@@ -172,7 +173,8 @@ awaitOutcomes();
         await(
                 writer,
                 writer.entities().token(TIMEOUT),
-                token -> clients.on(Draws.any(random, clients.senders()),
+                token -> clients.on(
+                        Draws.any(random, clients.senders()),
                         reader -> read(reader, id, Consistency.after(token), minCount)));
     }
 
@@ -225,5 +227,4 @@ awaitOutcomes();
                     return false;
                 });
     }
-
 }

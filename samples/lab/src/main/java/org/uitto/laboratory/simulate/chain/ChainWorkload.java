@@ -45,7 +45,8 @@ import org.uitto.testkit.internal.invariants.CommandInvariants;
 
 /** Runs {@link HashChain} entities. The first phase is checked against the committed logs, and the second by {@link LedgerChecker} and an event reader. */
 public final class ChainWorkload implements Workload {
-    private static final SimulationConfig CONFIG = SimulationConfig.of(ConfigFactory.parseString(HashChain.REGISTRATIONS + "uitto.erasure.delay = 300 ms"));
+    private static final SimulationConfig CONFIG =
+            SimulationConfig.of(ConfigFactory.parseString(HashChain.REGISTRATIONS + "uitto.erasure.delay = 300 ms"));
     private static final String NOT_SERVED = "A client was not served although a majority is healthy";
 
     private final EntityCluster cluster;
@@ -61,6 +62,7 @@ public final class ChainWorkload implements Workload {
     private final Set<EntityProcess> waiting = new HashSet<>();
     /** The history that has last replied, by client and entity. */
     private final Map<List<Object>, Integer> servedBy = new HashMap<>();
+
     private final boolean hasTimer;
     private @Nullable LedgerReader reader;
     private int lastId = 1_000_000; // Above the ids of EntityHistories.
@@ -69,27 +71,42 @@ public final class ChainWorkload implements Workload {
         SeededRandom random = cluster.world().random("entities");
         this.cluster = cluster;
         this.committed = new EntityHistories(cluster);
-        this.order = new CommandInvariants(cluster.world(), cluster.system().system(), cluster.nodes(), cluster.setup().proxy().giveUpAfter(), ChainRequests.TIMEOUT);
+        this.order = new CommandInvariants(
+                cluster.world(),
+                cluster.system().system(),
+                cluster.nodes(),
+                cluster.setup().proxy().giveUpAfter(),
+                ChainRequests.TIMEOUT);
         this.requests = new ChainRequests(cluster, committed, order);
         this.ledger = new LedgerChecker(cluster);
         this.hasTimer = random.chance(0.4);
-        LongStream.range(0, random.between(3, 7)).forEach(number -> entityIds.add(number + "-" + random.below(100_000)));
+        LongStream.range(0, random.between(3, 7))
+                .forEach(number -> entityIds.add(number + "-" + random.below(100_000)));
         cluster.invariants().groups().forEach(group -> replicasOf(group).expect(0, Map.of()));
         cluster.invariants().onEvent(this::onCommitted);
     }
 
     /** Returns a cluster with this workload. */
-    public static EntityCluster cluster(World world, ClusterSetup setup) { return new EntityCluster(world, setup, HashChain.KEY, CONFIG, ChainWorkload::new); }
-
-    @Override
-    public Entity<?, ?> entity(SimulatedProcess process) {
-        return Entity.of(HashChain.KEY, context -> new HashChain(context.getEntityId(), ledger.handlerObserver(process.id(), context.getEntityId())));
+    public static EntityCluster cluster(World world, ClusterSetup setup) {
+        return new EntityCluster(world, setup, HashChain.KEY, CONFIG, ChainWorkload::new);
     }
 
     @Override
-    public List<String> entityIds() { return entityIds; }
+    public Entity<?, ?> entity(SimulatedProcess process) {
+        return Entity.of(
+                HashChain.KEY,
+                context -> new HashChain(
+                        context.getEntityId(), ledger.handlerObserver(process.id(), context.getEntityId())));
+    }
 
-    private ReplicaChecker replicasOf(CommittedGroup group) { return replicas.computeIfAbsent(group.id(), first -> new ReplicaChecker(cluster, group)); }
+    @Override
+    public List<String> entityIds() {
+        return entityIds;
+    }
+
+    private ReplicaChecker replicasOf(CommittedGroup group) {
+        return replicas.computeIfAbsent(group.id(), first -> new ReplicaChecker(cluster, group));
+    }
 
     private void onCommitted(CommittedGroup group, EntityEvent event) {
         Map<String, State> entities = replicasOf(group).entities();
@@ -106,12 +123,16 @@ public final class ChainWorkload implements Workload {
     @Override
     public ReplicaInstrumentation instrument(NodeId node, GroupId id, ReplicaInstrumentation base) {
         CommittedGroup group = cluster.checksLogs() ? cluster.invariants().group(id) : null;
-        return new ReplicaInstrumentation(base.observer(), base.raft(),
-                replica -> base.replica().apply(group == null ? replica : replicasOf(group).checking(node, replica)),
+        return new ReplicaInstrumentation(
+                base.observer(),
+                base.raft(),
+                replica -> base.replica()
+                        .apply(group == null ? replica : replicasOf(group).checking(node, replica)),
                 behavior -> observed(behavior, node, id, group));
     }
 
-    private <C, E, S> ReplicatedBehavior<C, E, S> observed(ReplicatedBehavior<C, E, S> behavior, NodeId node, GroupId id, @Nullable CommittedGroup group) {
+    private <C, E, S> ReplicatedBehavior<C, E, S> observed(
+            ReplicatedBehavior<C, E, S> behavior, NodeId node, GroupId id, @Nullable CommittedGroup group) {
         return new InterceptedBehavior<>(behavior, (state, command, handler) -> {
             ledger.beforeCommand(node, id);
             return group == null ? handler.get() : order.handle(group.number(), group.raft(), node, command, handler);
@@ -124,7 +145,8 @@ public final class ChainWorkload implements Workload {
             String id = "secret" + SeededRandom.mix(cluster.world().seed() + ++lastId);
             // Kryo changes the last byte of a string.
             cluster.retry(NOT_SERVED, () -> note(cluster.commands().process(), id, ++lastId, dataOf(id) + "."));
-            cluster.require(cluster.nodes().stream().anyMatch(node -> isOn(node, id)), "Written data is on no disk", id);
+            cluster.require(
+                    cluster.nodes().stream().anyMatch(node -> isOn(node, id)), "Written data is on no disk", id);
             secrets.add(id);
         }
         if (cluster.checksLogs()) {
@@ -146,9 +168,10 @@ public final class ChainWorkload implements Workload {
                 .contains(dataOf(id));
     }
 
-
     @Override
-    public Optional<String> nextToErase() { return Optional.ofNullable(secrets.poll()); }
+    public Optional<String> nextToErase() {
+        return Optional.ofNullable(secrets.poll());
+    }
 
     @Override
     public void onErased(String entityId, boolean isComplete) {
@@ -158,7 +181,8 @@ public final class ChainWorkload implements Workload {
     }
 
     private static CompletionStage<Receipt> note(EntityProcess sender, String entityId, int id, String text) {
-        return sender.entities(HashChain.KEY).ask(entityId, replyTo -> new Command.Note(id, text, replyTo), ChainRequests.TIMEOUT);
+        return sender.entities(HashChain.KEY)
+                .ask(entityId, replyTo -> new Command.Note(id, text, replyTo), ChainRequests.TIMEOUT);
     }
 
     @Override
@@ -177,17 +201,30 @@ public final class ChainWorkload implements Workload {
             if (failure == null) {
                 ledger.replied(sender.process().id(), entityId, id, receipt);
                 Integer before = servedBy.put(List.of(sender, entityId), receipt.history());
-                cluster.require(before == null || receipt.history() >= before || receipt.history() == cluster.histories().current(),
-                        "A client went back to the log history from before a restore or forced recovery", sender.process(), receipt);
+                cluster.require(
+                        before == null
+                                || receipt.history() >= before
+                                || receipt.history() == cluster.histories().current(),
+                        "A client went back to the log history from before a restore or forced recovery",
+                        sender.process(),
+                        receipt);
             } else if (!(failure instanceof ReplicationException known)) {
-                cluster.require(false, "A command failed with an error other than a ReplicationException", sender.process(), failure);
+                cluster.require(
+                        false,
+                        "A command failed with an error other than a ReplicationException",
+                        sender.process(),
+                        failure);
             } else if (known.isWithoutEffect()) {
                 ledger.refused(id);
             }
         });
     }
 
-    private Map<String, Version> acknowledged() { return cluster.checksLogs() ? committed.acknowledged() : ledger.acknowledged(cluster.histories().current()); }
+    private Map<String, Version> acknowledged() {
+        return cluster.checksLogs()
+                ? committed.acknowledged()
+                : ledger.acknowledged(cluster.histories().current());
+    }
 
     @Override
     public Runnable checkpoint() {
@@ -206,22 +243,38 @@ public final class ChainWorkload implements Workload {
     @Override
     public void corrupt(NodeId node) {
         ledger.corrupt(node);
-        cluster.await(NOT_SERVED, () -> {
-            if (ledger.isCorruptionPending()) { send(cluster.commands().process(), LedgerReader.ENTITY_ID); }
-            return !ledger.isCorruptionPending() && !waiting.contains(cluster.commands().process());
-        }, () -> node + " applies no event");
+        cluster.await(
+                NOT_SERVED,
+                () -> {
+                    if (ledger.isCorruptionPending()) {
+                        send(cluster.commands().process(), LedgerReader.ENTITY_ID);
+                    }
+                    return !ledger.isCorruptionPending()
+                            && !waiting.contains(cluster.commands().process());
+                },
+                () -> node + " applies no event");
     }
 
     /** Also checks that no acknowledged command is lost, and that the timer fires. A member reads from its own replica first. */
     @Override
     public void checkService(EntityProcess process) {
-        
-        State state = cluster.retry(NOT_SERVED, () -> process.entities(HashChain.KEY).read(LedgerReader.ENTITY_ID, Consistency.linearizable(), Command.Inspect::new, EntityCluster.LIMIT));
-        cluster.require(!state.notes().equals(HashChain.CORRUPT), "A read returned a divergent state", process.process());
+
+        State state = cluster.retry(
+                NOT_SERVED,
+                () -> process.entities(HashChain.KEY)
+                        .read(
+                                LedgerReader.ENTITY_ID,
+                                Consistency.linearizable(),
+                                Command.Inspect::new,
+                                EntityCluster.LIMIT));
+        cluster.require(
+                !state.notes().equals(HashChain.CORRUPT), "A read returned a divergent state", process.process());
         entityIds.forEach(id -> checkEntity(process, id));
-long before = ledger.timerCount();
-        cluster.await("A timer did not fire although the clocks are correct",
-                () -> !acknowledged().containsKey(HashChain.TIMER_ID) || ledger.timerCount() >= before + 2, () -> "the timer is due every second");
+        long before = ledger.timerCount();
+        cluster.await(
+                "A timer did not fire although the clocks are correct",
+                () -> !acknowledged().containsKey(HashChain.TIMER_ID) || ledger.timerCount() >= before + 2,
+                () -> "the timer is due every second");
     }
 
     private Event checkEntity(EntityProcess client, String entityId) {
@@ -235,19 +288,22 @@ long before = ledger.timerCount();
     public void check() {
         if (cluster.checksLogs()) {
             requests.checkService();
-            cluster.await("Timers did not fire without faults", () -> !committed.hasPendingTimers(), committed::acknowledged);
+            cluster.await(
+                    "Timers did not fire without faults", () -> !committed.hasPendingTimers(), committed::acknowledged);
             ledger.inherit(committed.acknowledged());
             return;
         }
         reader = reader == null ? new LedgerReader(cluster, ledger) : reader;
         EntityProcess operator = cluster.commands().process();
         checkReader(reader, operator);
-        if (cluster.hasAllEvents()) { checkAllEventsAreKept(operator.process(), cluster.commands().groups()); }
+        if (cluster.hasAllEvents()) {
+            checkAllEventsAreKept(operator.process(), cluster.commands().groups());
+        }
     }
 
     /** Checks that the long-running reader gets as far as a new event. */
     private void checkReader(LedgerReader reader, EntityProcess writer) {
-Event event = checkEntity(writer, LedgerReader.ENTITY_ID);
+        Event event = checkEntity(writer, LedgerReader.ENTITY_ID);
         String violation = "An event reader received neither an event nor an error";
         long probeAtNanos = cluster.world().nowNanos() + EntityCluster.LIMIT.toNanos() / 2;
         cluster.await(
@@ -257,7 +313,7 @@ Event event = checkEntity(writer, LedgerReader.ENTITY_ID);
                 () -> event);
         if (!reader.hasPassed(event)) {
             // Only a later event shows that the reported gap has included this one.
-checkEntity(writer, LedgerReader.ENTITY_ID);
+            checkEntity(writer, LedgerReader.ENTITY_ID);
             cluster.await(violation, () -> reader.hasPassed(event), () -> event);
         }
     }
@@ -289,10 +345,13 @@ checkEntity(writer, LedgerReader.ENTITY_ID);
         cluster.require(missing.isEmpty(), violation, missing.size() + " events are in none of " + groups);
     }
 
+    @Override
+    public int requestCount() {
+        return requests.requestCount() + ledger.acknowledgedCount();
+    }
 
     @Override
-    public int requestCount() { return requests.requestCount() + ledger.acknowledgedCount(); }
-
-@Override
-public String toString() { return "hash chains " + entityIds; }
+    public String toString() {
+        return "hash chains " + entityIds;
+    }
 }

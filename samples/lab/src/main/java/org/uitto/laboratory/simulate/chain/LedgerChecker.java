@@ -17,32 +17,40 @@ import org.uitto.log.NodeId;
 
 /** Checks the replies and events of a {@link HashChain} across restores and recoveries, after which a group has several logs. */
 final class LedgerChecker {
-private final EntityCluster cluster;
-private final LogHistories histories;
-/** Every event that any node has applied, committed or not, by the hash after it. The events form a tree. */
+    private final EntityCluster cluster;
+    private final LogHistories histories;
+    /** Every event that any node has applied, committed or not, by the hash after it. The events form a tree. */
     private final Map<Long, Event> events = new HashMap<>();
 
     /** The hashes after the events of each command; one command has several if a leader's uncommitted event was lost. */
     private final Map<Integer, Set<Long>> hashesByCommand = new HashMap<>();
-/** The latest acknowledged version of each entity, by history. */
+    /** The latest acknowledged version of each entity, by history. */
     private final Map<Integer, Map<String, Version>> acknowledged = new HashMap<>();
-private final Set<Integer> refused = new HashSet<>();
+
+    private final Set<Integer> refused = new HashSet<>();
     private final Set<NodeId> toCorrupt = new HashSet<>();
-private int handlingHistory;
-private long timerCount;
+    private int handlingHistory;
+    private long timerCount;
     private int acknowledgedCount;
 
-LedgerChecker(EntityCluster cluster) { this.cluster = cluster; this.histories = cluster.histories(); }
+    LedgerChecker(EntityCluster cluster) {
+        this.cluster = cluster;
+        this.histories = cluster.histories();
+    }
 
-/** Requires the current history to contain {@code versions}. */
-void inherit(Map<String, Version> versions) { acknowledged.put(histories.current(), new TreeMap<>(versions)); }
+    /** Requires the current history to contain {@code versions}. */
+    void inherit(Map<String, Version> versions) {
+        acknowledged.put(histories.current(), new TreeMap<>(versions));
+    }
 
     /** Checks an event that {@code node} applies to a ledger with the hash {@code head}. */
     private void applied(NodeId node, long head, Event event) {
         cluster.require(
                 event.previous().hash() == head,
                 "An event was applied to another state than its command handler saw",
-                node, event, head);
+                node,
+                event,
+                head);
         if (events.putIfAbsent(event.hash(), event) == null
                 && event.id() != HashChain.TICK
                 && !(event instanceof Event.Expired)) {
@@ -69,9 +77,7 @@ void inherit(Map<String, Version> versions) { acknowledged.put(histories.current
     /** Checks the reply that {@code client} has received for command {@code id}. */
     void replied(NodeId client, String entityId, int id, Receipt receipt) {
         cluster.require(
-                receipt.event().id() == id,
-                "A client received the reply to another command",
-                client, id, receipt);
+                receipt.event().id() == id, "A client received the reply to another command", client, id, receipt);
         acknowledgedCount++;
         acknowledged
                 .computeIfAbsent(receipt.history(), history -> new TreeMap<>())
@@ -88,10 +94,7 @@ void inherit(Map<String, Version> versions) { acknowledged.put(histories.current
         if (one.count() > other.count()) {
             return later(other, one);
         }
-        cluster.require(
-                chainOf(other.hash()).contains(one.hash()),
-                "An acknowledged command was lost",
-                other, one);
+        cluster.require(chainOf(other.hash()).contains(one.hash()), "An acknowledged command was lost", other, one);
         return other;
     }
 
@@ -147,7 +150,8 @@ void inherit(Map<String, Version> versions) { acknowledged.put(histories.current
         return new HashChain.Observer() {
             @Override
             public int onCommand(HashChain.Command command) {
-                timerCount += command instanceof HashChain.Command.Tick && handlingHistory == histories.current() ? 1 : 0;
+                timerCount +=
+                        command instanceof HashChain.Command.Tick && handlingHistory == histories.current() ? 1 : 0;
                 return handlingHistory;
             }
 
@@ -166,5 +170,4 @@ void inherit(Map<String, Version> versions) { acknowledged.put(histories.current
     Map<String, Version> acknowledged(int history) {
         return new TreeMap<>(acknowledged.getOrDefault(history, Map.of()));
     }
-
 }

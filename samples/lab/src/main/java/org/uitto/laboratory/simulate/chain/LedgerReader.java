@@ -44,7 +44,7 @@ final class LedgerReader {
     private final World world;
     private final ActorSystem<?> system;
     private final EntityCluster cluster;
-private final LedgerChecker ledger;
+    private final LedgerChecker ledger;
     private final NodeId name;
     private final Events events;
     private String storedOffset = EventOffset.NONE.toString();
@@ -58,7 +58,8 @@ private final LedgerChecker ledger;
         SimulatedProcess process = cluster.startClient(cluster.nodes()).process();
         this.world = cluster.world();
         this.system = process.system();
-        this.cluster = cluster; this.ledger = ledger;
+        this.cluster = cluster;
+        this.ledger = ledger;
         this.name = process.id();
         this.events = new Events(system, group -> pages(cluster, process, new GroupId(group)));
         read();

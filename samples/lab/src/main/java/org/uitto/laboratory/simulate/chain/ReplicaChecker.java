@@ -40,21 +40,26 @@ final class ReplicaChecker {
         }
     }
 
-private final EntityCluster cluster;
-private final CommittedGroup group;
-private final KryoCodec codec;
-/** By log index. Empty until the group has an initial state. */
-private final NavigableMap<Long, Expected> expected = new TreeMap<>();
-private final Map<NodeId, Long> appliedIndexes = new HashMap<>();
+    private final EntityCluster cluster;
+    private final CommittedGroup group;
+    private final KryoCodec codec;
+    /** By log index. Empty until the group has an initial state. */
+    private final NavigableMap<Long, Expected> expected = new TreeMap<>();
 
-ReplicaChecker(EntityCluster cluster, CommittedGroup group) { this.cluster = cluster; this.group = group; this.codec = KryoCodec.get(cluster.system().system()); }
+    private final Map<NodeId, Long> appliedIndexes = new HashMap<>();
 
-/** Records that every replica must have the group's current slices, and those of {@code entities} that are in them, from {@code index} on. */
-void expect(long index, Map<String, State> entities) {
-Map<String, State> own = new TreeMap<>(entities);
-own.keySet().removeIf(entityId -> !group.slices().get(HashChain.KEY.sliceOf(entityId)));
-expected.put(index, new Expected((BitSet) group.slices().clone(), own));
-}
+    ReplicaChecker(EntityCluster cluster, CommittedGroup group) {
+        this.cluster = cluster;
+        this.group = group;
+        this.codec = KryoCodec.get(cluster.system().system());
+    }
+
+    /** Records that every replica must have the group's current slices, and those of {@code entities} that are in them, from {@code index} on. */
+    void expect(long index, Map<String, State> entities) {
+        Map<String, State> own = new TreeMap<>(entities);
+        own.keySet().removeIf(entityId -> !group.slices().get(HashChain.KEY.sliceOf(entityId)));
+        expected.put(index, new Expected((BitSet) group.slices().clone(), own));
+    }
 
     /** Returns a copy of the entities after the last committed entry. */
     Map<String, State> entities() {
@@ -62,7 +67,6 @@ expected.put(index, new Expected((BitSet) group.slices().clone(), own));
                 ? new TreeMap<>()
                 : new TreeMap<>(expected.lastEntry().getValue().entities);
     }
-
 
     /** Returns {@code replica}, with a check of each new state. */
     Behavior<ReplicaInput> checking(NodeId node, Behavior<ReplicaInput> replica) {
@@ -143,5 +147,4 @@ expected.put(index, new Expected((BitSet) group.slices().clone(), own));
         }
         return state.count() == entities.size();
     }
-
 }

@@ -30,7 +30,9 @@ final class AutomaticRepair {
     private final List<NodeId> running;
 
     AutomaticRepair(EntityCluster cluster) {
-        this.cluster = cluster; this.world = cluster.world(); this.commands = cluster.commands();
+        this.cluster = cluster;
+        this.world = cluster.world();
+        this.commands = cluster.commands();
         this.random = world.random("repair at " + world.nowNanos());
         this.groups = commands.groups();
         this.running = new ArrayList<>(cluster.nodes());
@@ -47,10 +49,13 @@ final class AutomaticRepair {
             }
         }
         restartWith(node -> new RepairSettings(Optional.of(zoneOf(node)), true, REPAIR_AFTER));
-        for (int left = random.below(6); left > 0; left--) { injectFault(); }
+        for (int left = random.below(6); left > 0; left--) {
+            injectFault();
+        }
         heal();
         world.runFor(Duration.ofSeconds(5));
-        NodeId lost = Draws.any(random, List.copyOf(commands.configurationOf(groups.get(0)).voters()));
+        NodeId lost = Draws.any(
+                random, List.copyOf(commands.configurationOf(groups.get(0)).voters()));
         cluster.wipe(lost);
         running.remove(lost);
         commands.connectTo(List.copyOf(running));
@@ -65,24 +70,41 @@ final class AutomaticRepair {
         running.forEach(cluster::restart);
     }
 
-    private String zoneOf(NodeId node) { return "z" + cluster.nodes().indexOf(node) % VOTERS; }
+    private String zoneOf(NodeId node) {
+        return "z" + cluster.nodes().indexOf(node) % VOTERS;
+    }
 
     private Optional<NodesStatus> status() {
-        return running.stream().flatMap(node -> cluster.entitiesOn(node).stream()).findFirst().flatMap(node -> node.operations().nodes().localStatus());
+        return running.stream()
+                .flatMap(node -> cluster.entitiesOn(node).stream())
+                .findFirst()
+                .flatMap(node -> node.operations().nodes().localStatus());
     }
 
     /** Most faults hit a move in progress, if there is one. Some outlast {@link #REPAIR_AFTER}. */
     private void injectFault() {
         int changeCount = cluster.histories().membershipChangeCount();
         boolean hitsMove = random.chance(0.6);
-        world.runUntil(() -> hitsMove && cluster.histories().membershipChangeCount() > changeCount, Duration.ofSeconds(random.between(1, 35)));
+        world.runUntil(
+                () -> hitsMove && cluster.histories().membershipChangeCount() > changeCount,
+                Duration.ofSeconds(random.between(1, 35)));
         cluster.clients().burstSoon(2);
-        if (random.chance(0.6)) { heal(); }
-        NodeId victim = status().filter(status -> random.chance(0.4)).map(NodesStatus::coordinator).orElse(Draws.any(random, running));
+        if (random.chance(0.6)) {
+            heal();
+        }
+        NodeId victim = status().filter(status -> random.chance(0.4))
+                .map(NodesStatus::coordinator)
+                .orElse(Draws.any(random, running));
         switch (random.below(4)) {
             case 0 -> world.node(victim).pause();
             case 1 -> world.network().isolate(victim);
-            case 2 -> world.network().partition(List.of(victim), running.stream().filter(node -> random.chance(0.5)).toList());
+            case 2 ->
+                world.network()
+                        .partition(
+                                List.of(victim),
+                                running.stream()
+                                        .filter(node -> random.chance(0.5))
+                                        .toList());
             default -> cluster.kill(victim);
         }
         world.runFor(Duration.ofMillis(random.between(1, 2_000)));
@@ -96,16 +118,26 @@ final class AutomaticRepair {
 
     /** Returns whether each group is on three running nodes in as many zones as possible, and the nodes of a zone have equal shares. */
     private boolean isBalanced() {
-        if (status().filter(status -> status.state() == NodesStatus.State.IDLE).isEmpty()) { return false; }
+        if (status().filter(status -> status.state() == NodesStatus.State.IDLE).isEmpty()) {
+            return false;
+        }
         List<NodeId> replicas = new ArrayList<>();
         for (String group : groups) {
             Set<NodeId> members = commands.configurationOf(group).members().keySet();
-            if (members.size() != VOTERS || !running.containsAll(members) || zoneCount(members) < zoneCount(running)) { return false; }
+            if (members.size() != VOTERS || !running.containsAll(members) || zoneCount(members) < zoneCount(running)) {
+                return false;
+            }
             replicas.addAll(members);
         }
-        return running.stream().collect(Collectors.groupingBy(this::zoneOf, Collectors.summarizingInt(node -> Collections.frequency(replicas, node))))
-                .values().stream().allMatch(shares -> shares.getMax() - shares.getMin() < 2);
+        return running.stream()
+                .collect(Collectors.groupingBy(
+                        this::zoneOf, Collectors.summarizingInt(node -> Collections.frequency(replicas, node))))
+                .values()
+                .stream()
+                .allMatch(shares -> shares.getMax() - shares.getMin() < 2);
     }
 
-    private long zoneCount(Collection<NodeId> nodes) { return nodes.stream().map(this::zoneOf).distinct().count(); }
+    private long zoneCount(Collection<NodeId> nodes) {
+        return nodes.stream().map(this::zoneOf).distinct().count();
+    }
 }

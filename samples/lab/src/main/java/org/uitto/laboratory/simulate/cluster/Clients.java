@@ -18,6 +18,7 @@ import org.uitto.testkit.World;
 public final class Clients {
     /** Bounds the cost of an operation during which a fault lasts long. */
     private static final int BURSTS_PER_OPERATION = 10;
+
     private static final int MAX_LONG_RUNNING = 4;
 
     private final EntityCluster cluster;
@@ -32,25 +33,38 @@ public final class Clients {
         this.cluster = cluster;
         this.world = cluster.world();
         this.random = world.random("clients");
-        this.senders = Stream.concat(cluster.nodes().stream(), cluster.setup().clients().stream().limit(2)).toList();
+        this.senders = Stream.concat(
+                        cluster.nodes().stream(),
+                        cluster.setup().clients().stream().limit(2))
+                .toList();
         // Long pauses let the groups become quiescent.
         this.maxPauseMillis = random.chance(0.5) ? random.between(500, 2_000) : random.between(5_000, 40_000);
         cluster.invariants().onStage(stage -> burstSoon(stage == Stage.CUTTING ? 8 : stage == Stage.MOVED ? 3 : 1));
     }
 
     /** Makes the clients send nothing, or resume. */
-    public void setIdle(boolean idle) { isIdle = idle; }
+    public void setIdle(boolean idle) {
+        isIdle = idle;
+    }
 
-    public boolean isIdle() { return isIdle; }
+    public boolean isIdle() {
+        return isIdle;
+    }
 
     /** Returns the senders of the first phase. The last is rarely used, so that its layout is often several splits old. */
-    public List<NodeId> senders() { return senders; }
+    public List<NodeId> senders() {
+        return senders;
+    }
 
     /** Returns a machine that sends requests. The same few recur, so that their order matters. */
     NodeId anySender() {
-        if (!longRunning.isEmpty()) { return Draws.any(random, longRunning); }
+        if (!longRunning.isEmpty()) {
+            return Draws.any(random, longRunning);
+        }
         int last = senders.size() - 1;
-        return random.chance(0.04) ? senders.get(last) : Draws.any(random, senders.subList(random.chance(0.6) ? last - 2 : 0, last));
+        return random.chance(0.04)
+                ? senders.get(last)
+                : Draws.any(random, senders.subList(random.chance(0.6) ? last - 2 : 0, last));
     }
 
     /** Runs {@code action} in a step of the process on {@code machine}, unless that is down. */
@@ -73,7 +87,9 @@ public final class Clients {
         }
     }
 
-    private void burst() { burst(anySender(), random.chance(0.7) ? movingEntity() : anyEntity()); }
+    private void burst() {
+        burst(anySender(), random.chance(0.7) ? movingEntity() : anyEntity());
+    }
 
     /** Sends a few requests from one machine, without waiting for replies in between. */
     private void burst(NodeId machine, String favorite) {
@@ -84,7 +100,9 @@ public final class Clients {
         });
     }
 
-    public String anyEntity() { return Draws.any(random, cluster.workload().entityIds()); }
+    public String anyEntity() {
+        return Draws.any(random, cluster.workload().entityIds());
+    }
 
     /** Returns the first entity that the latest split moves, or any if there is none. */
     private String movingEntity() {
@@ -99,10 +117,11 @@ public final class Clients {
                 .orElseGet(this::anyEntity);
     }
 
-
     /** Starts a long-running client that knows all machines, in place of a random one if there are enough. */
     void addClient() {
-        if (longRunning.size() == MAX_LONG_RUNNING) { cluster.kill(longRunning.remove(random.below(MAX_LONG_RUNNING))); }
+        if (longRunning.size() == MAX_LONG_RUNNING) {
+            cluster.kill(longRunning.remove(random.below(MAX_LONG_RUNNING)));
+        }
         NodeId client = cluster.startClient(cluster.nodes()).process().id();
         longRunning.add(client);
         keepSending(client, random.chance(0.7) ? cluster.workload().entityIds().get(0) : anyEntity());

@@ -35,7 +35,10 @@ public final class ClusterFaults {
         ISOLATION,
         /** A period in which many messages are lost, delayed and duplicated. */
         BAD_NETWORK,
-        ONE_WAY_CUT, PARTIAL_PARTITION, SLOW_LINK, SLOW_DISK,
+        ONE_WAY_CUT,
+        PARTIAL_PARTITION,
+        SLOW_LINK,
+        SLOW_DISK,
         STALLED_DISK,
         LOST_DISK,
         CORRUPT_STORE,
@@ -58,13 +61,12 @@ public final class ClusterFaults {
 
     private final World world;
     private final EntityCluster cluster;
-    
+
     private final SplitInvariants invariants;
     private final List<NodeId> machines;
     private final SeededRandom random;
     private final List<Kind> kinds = new ArrayList<>();
     private final double chancePerStage;
-    
 
     /** The only node that loses its disk, so that no change of members can make the losses a majority. */
     private final NodeId losesDisk;
@@ -74,7 +76,7 @@ public final class ClusterFaults {
 
     /** Draws the kinds of faults of this run. Each is absent from many runs, because one fault can mask another. */
     ClusterFaults(EntityCluster cluster) {
-        
+
         this.world = cluster.world();
         this.cluster = cluster;
         this.invariants = cluster.invariants();
@@ -85,7 +87,6 @@ public final class ClusterFaults {
         this.chancePerStage = random.between(20, 70) / 100.0;
         this.losesDisk = Draws.any(random, machines);
     }
-
 
     /** Starts injecting faults, until {@link #heal}. */
     void start() {
@@ -108,7 +109,8 @@ public final class ClusterFaults {
             return;
         }
         Kind kind = Draws.any(random, kinds);
-        CommittedGroup group = Draws.any(random, List.of(invariants.firstGroup(), invariants.parent(), invariants.newGroup()));
+        CommittedGroup group =
+                Draws.any(random, List.of(invariants.firstGroup(), invariants.parent(), invariants.newGroup()));
         NodeId node = cluster.leaderOf(group.id())
                 .filter(leader -> random.chance(0.6))
                 .orElseGet(() -> Draws.any(random, machines));
@@ -126,9 +128,10 @@ public final class ClusterFaults {
     private boolean inject(Kind kind, CommittedGroup group, NodeId node) {
         SimulatedNetwork network = world.network();
         switch (kind) {
-            case CRASH, PAUSE, ISOLATION, STALLED_DISK, ONE_WAY_CUT, PARTIAL_PARTITION -> inject(Fault.valueOf(kind.name()), node, 0);
+            case CRASH, PAUSE, ISOLATION, STALLED_DISK, ONE_WAY_CUT, PARTIAL_PARTITION ->
+                inject(Fault.valueOf(kind.name()), node, 0);
             case SLOW_LINK, SLOW_DISK -> inject(Fault.valueOf(kind.name()), node, random.between(2, 100));
-case CRASH_IN_STEP -> inject(Fault.CRASH, node, 1 + random.below(12));
+            case CRASH_IN_STEP -> inject(Fault.CRASH, node, 1 + random.below(12));
             case CRASH_OF_ALL -> machines.forEach(each -> inject(Fault.CRASH, each, 0));
             case PARTITION -> during(() -> partition(node), network::healAll);
 
@@ -188,7 +191,8 @@ case CRASH_IN_STEP -> inject(Fault.CRASH, node, 1 + random.below(12));
 
     /** Returns the duration of a fault. A few outlast the wait for a handover, or the wait for the new group's bootstrap. */
     private Duration duration() {
-        long maxMillis = random.chance(0.02) ? 45_000 : random.chance(0.15) ? 8_000 : Draws.any(random, List.of(50, 500, 2_000));
+        long maxMillis =
+                random.chance(0.02) ? 45_000 : random.chance(0.15) ? 8_000 : Draws.any(random, List.of(50, 500, 2_000));
         return Duration.ofMillis(random.between(1, maxMillis));
     }
 
@@ -239,5 +243,4 @@ case CRASH_IN_STEP -> inject(Fault.CRASH, node, 1 + random.below(12));
         usualConditions = GOOD_CONDITIONS;
         world.network().conditions(usualConditions);
     }
-
 }

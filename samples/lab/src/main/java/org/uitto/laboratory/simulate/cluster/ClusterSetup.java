@@ -29,7 +29,8 @@ public record ClusterSetup(
         List<NodeId> machines,
         List<NodeId> clients,
         int groups,
-        List<Operation> operations, int actionCount,
+        List<Operation> operations,
+        int actionCount,
         RaftSettings raft,
         ProxySettings proxy,
 
@@ -42,8 +43,14 @@ public record ClusterSetup(
         boolean hasFaults) {
 
     /** Draws a setup. The timeouts are close to those of reference.conf, because the split's own timeouts are chosen for them. */
-    public static ClusterSetup drawn(SeededRandom random, List<Operation> operations, int actionCount, double faultChance, boolean keepsEvents, int initialVersion) {
-boolean hasFaults = random.chance(faultChance);
+    public static ClusterSetup drawn(
+            SeededRandom random,
+            List<Operation> operations,
+            int actionCount,
+            double faultChance,
+            boolean keepsEvents,
+            int initialVersion) {
+        boolean hasFaults = random.chance(faultChance);
         int memberCount = random.chance(0.88) ? 3 : random.chance(0.5) ? 1 : 5;
 
         RaftSettings raft = new RaftSettings(
@@ -70,18 +77,23 @@ boolean hasFaults = random.chance(faultChance);
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(actionCount > 2 ? 3 : 10));
         // The actions of the operator need spare nodes, and replicas that compare their states.
-        int machineCount = actionCount == 0 && !operations.contains(Operation.MOVE) && random.chance(0.5) ? memberCount : random.chance(0.75) ? 5 : 6;
+        int machineCount = actionCount == 0 && !operations.contains(Operation.MOVE) && random.chance(0.5)
+                ? memberCount
+                : random.chance(0.75) ? 5 : 6;
         return new ClusterSetup(
                 SimulatedCluster.nodes("n", memberCount),
                 SimulatedCluster.nodes("n", machineCount),
                 SimulatedCluster.nodes("c", 3),
                 random.chance(0.75) ? 1 : random.chance(0.7) ? 2 : 3,
-                operations, actionCount,
+                operations,
+                actionCount,
                 raft,
                 proxy,
                 random.chance(0.5) ? random.between(1_000, 6_000) : Long.MAX_VALUE,
                 actionCount > 0 || random.chance(0.2),
-                keepsEvents, random.below(3) / 2.0, initialVersion,
+                keepsEvents,
+                random.below(3) / 2.0,
+                initialVersion,
                 hasFaults && actionCount == 0 && random.chance(0.25)
                         ? Duration.ofMillis(random.between(500, 5_000))
                         : Duration.ofHours(1),
@@ -89,5 +101,7 @@ boolean hasFaults = random.chance(faultChance);
     }
 
     /** Returns whether nothing in the first phase can lose a command or its reply. */
-    public boolean isFailureFree() { return !hasFaults && operations.stream().noneMatch(Operation::mayFailRequests); }
+    public boolean isFailureFree() {
+        return !hasFaults && operations.stream().noneMatch(Operation::mayFailRequests);
+    }
 }

@@ -28,9 +28,15 @@ public final class ClusterSimulation {
         world.limitSteps(MAX_STEPS);
         try {
             SimulatedOperator operator = new SimulatedOperator(cluster);
-            if (!setup.operations().isEmpty()) { new ConcurrentOperations(cluster).run(); }
-            if (setup.actionCount() > 0) { operator.start(!setup.operations().isEmpty()); }
-            for (int i = 0; i < setup.actionCount(); i++) { action.accept(operator); }
+            if (!setup.operations().isEmpty()) {
+                new ConcurrentOperations(cluster).run();
+            }
+            if (setup.actionCount() > 0) {
+                operator.start(!setup.operations().isEmpty());
+            }
+            for (int i = 0; i < setup.actionCount(); i++) {
+                action.accept(operator);
+            }
             world.runFor(Duration.ZERO); // Throws what the last check has found.
             return cluster.report();
         } catch (RuntimeException | AssertionError e) {

@@ -34,7 +34,6 @@ import org.uitto.testkit.internal.invariants.RaftInvariants;
  */
 public final class CommittedGroup {
 
-
     private final int number;
     private final GroupId id;
     private final World world;
@@ -43,17 +42,12 @@ public final class CommittedGroup {
     private final BitSet slices = new BitSet(EntityTypeKey.SLICES);
     private final BitSet everOwned = new BitSet(EntityTypeKey.SLICES);
 
-    
-
     /** The nodes that have had a snapshot on disk. */
     private final Set<NodeId> snapshotted = new TreeSet<>();
 
     /** @param listener receives each event when it is committed */
     CommittedGroup(
-            int number,
-            List<NodeId> members,
-            EntityCluster cluster,
-            BiConsumer<CommittedGroup, EntityEvent> listener) {
+            int number, List<NodeId> members, EntityCluster cluster, BiConsumer<CommittedGroup, EntityEvent> listener) {
         ActorSystem<?> system = cluster.system().system();
         this.number = number;
         this.id = new GroupId(GroupLayout.nameOf(cluster.key(), number));
@@ -73,7 +67,9 @@ public final class CommittedGroup {
             @Override
             protected EventHandler<Integer, Object> eventHandler() {
                 return (state, event) -> {
-                    if (event instanceof EntityEvent ofEntities) { listener.accept(CommittedGroup.this, ofEntities); }
+                    if (event instanceof EntityEvent ofEntities) {
+                        listener.accept(CommittedGroup.this, ofEntities);
+                    }
                     return state;
                 };
             }
@@ -112,9 +108,10 @@ public final class CommittedGroup {
         return everOwned.get(slice);
     }
 
-
-/** Records that the group has owned its current slices. */
-void recordOwnership() { everOwned.or(slices); }
+    /** Records that the group has owned its current slices. */
+    void recordOwnership() {
+        everOwned.or(slices);
+    }
 
     /** Returns whether a quorum has stored a snapshot, so that the group no longer needs its parent's handover. */
     boolean isStateDurable() {
@@ -143,11 +140,6 @@ void recordOwnership() { everOwned.or(slices); }
             world.fail(e);
         }
     }
-
-
-
-
-
 
     public static BitSet slicesOf(EntityGroup group) {
         BitSet slices = new BitSet();

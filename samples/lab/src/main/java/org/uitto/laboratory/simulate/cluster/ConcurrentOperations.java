@@ -33,8 +33,14 @@ final class ConcurrentOperations {
     private boolean isOnDisk;
 
     ConcurrentOperations(EntityCluster cluster) {
-        this.world = cluster.world(); this.setup = cluster.setup(); this.cluster = cluster; this.commands = cluster.commands(); this.invariants = cluster.invariants();
-        this.faults = new ClusterFaults(cluster); this.random = world.random("operations"); this.isOnDisk = setup.diskStoreChance() > 0;
+        this.world = cluster.world();
+        this.setup = cluster.setup();
+        this.cluster = cluster;
+        this.commands = cluster.commands();
+        this.invariants = cluster.invariants();
+        this.faults = new ClusterFaults(cluster);
+        this.random = world.random("operations");
+        this.isOnDisk = setup.diskStoreChance() > 0;
     }
 
     /** Bootstraps the cluster, runs the operations, heals the faults and checks the result. */
@@ -43,18 +49,23 @@ final class ConcurrentOperations {
         world.network().conditions(ClusterFaults.GOOD_CONDITIONS);
         Stream.concat(setup.machines().stream(), setup.clients().stream()).forEach(cluster::start);
         commands.connectTo(setup.machines());
-        commands.upgrade(setup.operations().contains(Operation.REBUILD) ? ProtocolVersion.FOURTH : ProtocolVersion.THIRD);
+        commands.upgrade(
+                setup.operations().contains(Operation.REBUILD) ? ProtocolVersion.FOURTH : ProtocolVersion.THIRD);
         cluster.clients().setIdle(true);
         cluster.workload().populate();
         cluster.clients().setIdle(false);
-        if (setup.hasFaults()) { faults.start(); }
+        if (setup.hasFaults()) {
+            faults.start();
+        }
         runUnderLoad();
         for (Operation operation : setup.operations()) {
             cluster.count("OPERATION: " + operation);
             cluster.clients().accompanyOperation();
             faults.injectSoon();
             perform(operation);
-            if (random.chance(0.5)) { cluster.awaitOperations(); }
+            if (random.chance(0.5)) {
+                cluster.awaitOperations();
+            }
             world.runFor(Duration.ofMillis(random.between(0, random.chance(0.5) ? 20 : 2_000)));
         }
         cluster.awaitOperations();
@@ -86,29 +97,43 @@ final class ConcurrentOperations {
 
     private void check() {
         cluster.awaitOperations();
-        cluster.await("A split neither finished nor was cancelled", () -> invariants.layout().pending().isEmpty(), invariants::layout);
+        cluster.await(
+                "A split neither finished nor was cancelled",
+                () -> invariants.layout().pending().isEmpty(),
+                invariants::layout);
         for (String group : commands.groups()) {
             commands.awaitMembers(group);
             for (NodeId node : commands.configurationOf(group).members().keySet()) {
-                cluster.await("A member did not become ready without faults", () -> commands.reasonsNotReady(node).isEmpty(), () -> node + ": " + commands.reasonsNotReady(node));
+                cluster.await(
+                        "A member did not become ready without faults",
+                        () -> commands.reasonsNotReady(node).isEmpty(),
+                        () -> node + ": " + commands.reasonsNotReady(node));
             }
         }
-        if (setup.operations().contains(Operation.SPLIT) && invariants.layout().splits().stream().noneMatch(Split::isEffective)) {
+        if (setup.operations().contains(Operation.SPLIT)
+                && invariants.layout().splits().stream().noneMatch(Split::isEffective)) {
             cluster.join(split(true));
         }
         cluster.workload().check();
-        cluster.await("The replicas did not converge", () -> commands.pendingWork().isEmpty(), commands::pendingWork);
+        cluster.await(
+                "The replicas did not converge", () -> commands.pendingWork().isEmpty(), commands::pendingWork);
         cluster.erasures().complete();
     }
 
     /** Returns the type on a client whose links have faults, unlike those of the operator's machine. */
-    private SimulatedEntityType<?> remoteType() { return cluster.entitiesOn(setup.clients().get(2)).orElseThrow().entities(); }
+    private SimulatedEntityType<?> remoteType() {
+        return cluster.entitiesOn(setup.clients().get(2)).orElseThrow().entities();
+    }
 
     private CompletionStage<?> split(boolean mustSucceed) {
         int slice = chooseSlice();
         return remoteType().split(slice, SPLIT_TIMEOUT).handle((group, failure) -> {
-            boolean mayFail = !mustSucceed && (failure instanceof TimeoutException || failure instanceof IllegalStateException);
-            cluster.require(failure == null ? group.minSlice() == slice : mayFail, "A split failed", slice, group, failure);
+            // No release stores a value that its predecessor cannot represent.
+            boolean mayFail = !mustSucceed
+                    && !String.valueOf(failure).contains("skip data")
+                    && (failure instanceof TimeoutException || failure instanceof IllegalStateException);
+            cluster.require(
+                    failure == null ? group.minSlice() == slice : mayFail, "A split failed", slice, group, failure);
             return slice;
         });
     }
@@ -123,10 +148,11 @@ final class ConcurrentOperations {
         return groups.stream().anyMatch(group -> group.minSlice() == slice) ? chooseSlice() : slice;
     }
 
-
     private CompletionStage<Boolean> rebuild(int times) {
         cluster.clients().burstSoon(2);
-        return cluster.retryAsync("A rebuild keeps failing", () -> remoteType().rebuild().run().whenComplete(this::checkRebuild))
+        return cluster.retryAsync(
+                        "A rebuild keeps failing",
+                        () -> remoteType().rebuild().run().whenComplete(this::checkRebuild))
                 .thenCompose(report -> times == 1 ? CompletableFuture.completedFuture(true) : rebuild(times - 1));
     }
 
@@ -137,13 +163,22 @@ final class ConcurrentOperations {
             cluster.require(isUnavailable && !cluster.isFailureFree(), "A rebuild failed", failure);
             return;
         }
-        cluster.require(report.changedCount() == 0 || cluster.workload().mayRebuildChangeStates(), "A rebuild with the same handler changed a state", report);
+        cluster.require(
+                report.changedCount() == 0 || cluster.workload().mayRebuildChangeStates(),
+                "A rebuild with the same handler changed a state",
+                report);
         boolean mayLackEvents = !cluster.isFailureFree() || !setup.keepsEvents();
         boolean mayLackClasses = setup.operations().contains(Operation.UPDATE);
         for (String reason : report.refusals().values()) {
-            cluster.require((mayLackEvents && reason.contains("incomplete")) || (mayLackClasses && reason.contains("cannot represent")), "A rebuild refused an entity", report);
+            cluster.require(
+                    (mayLackEvents && reason.contains("incomplete"))
+                            || (mayLackClasses && reason.contains("cannot represent")),
+                    "A rebuild refused an entity",
+                    report);
         }
-        if (report.unchangedCount() > 0) { cluster.count("OUTCOME: REBUILT"); }
+        if (report.unchangedCount() > 0) {
+            cluster.count("OUTCOME: REBUILT");
+        }
     }
 
     private void changeStore() {

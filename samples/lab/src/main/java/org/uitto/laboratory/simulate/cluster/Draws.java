@@ -7,5 +7,7 @@ import org.uitto.testkit.SeededRandom;
 public final class Draws {
     private Draws() {}
 
-    public static <T> T any(SeededRandom random, List<T> candidates) { return candidates.get(random.below(candidates.size())); }
+    public static <T> T any(SeededRandom random, List<T> candidates) {
+        return candidates.get(random.below(candidates.size()));
+    }
 }

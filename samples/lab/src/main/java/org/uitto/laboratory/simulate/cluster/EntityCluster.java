@@ -38,7 +38,6 @@ import org.uitto.testkit.internal.support.InjectedBug;
 
 /** The machines of a {@link ClusterSimulation}, which host the entity type of a {@link Workload}, and the parts that all phases share. */
 public final class EntityCluster extends SimulatedCluster {
-    
 
     /** The timeout for any task of a healthy cluster. */
     public static final Duration LIMIT = Duration.ofMinutes(3);
@@ -47,12 +46,12 @@ public final class EntityCluster extends SimulatedCluster {
 
     private final ClusterSetup setup;
     private final EntityTypeKey<?> key;
-private final Workload workload;
-private final Clients clients;
-private final OperatorCommands commands;
-private final Erasures erasures;
-private final Map<String, Integer> counts = new TreeMap<>();
-private final List<CompletionStage<?>> inProgress = new ArrayList<>();
+    private final Workload workload;
+    private final Clients clients;
+    private final OperatorCommands commands;
+    private final Erasures erasures;
+    private final Map<String, Integer> counts = new TreeMap<>();
+    private final List<CompletionStage<?>> inProgress = new ArrayList<>();
     private final SplitInvariants invariants;
     private final LogHistories histories;
     private final FaultInjector faults;
@@ -65,7 +64,12 @@ private final List<CompletionStage<?>> inProgress = new ArrayList<>();
     private boolean hasAllEvents;
 
     /** Boots the actor system. All machines are down. */
-public EntityCluster(World world, ClusterSetup setup, EntityTypeKey<?> key, SimulationConfig config, Function<EntityCluster, Workload> workloadFactory) {
+    public EntityCluster(
+            World world,
+            ClusterSetup setup,
+            EntityTypeKey<?> key,
+            SimulationConfig config,
+            Function<EntityCluster, Workload> workloadFactory) {
         super(
                 world,
                 world.boot(config),
@@ -79,7 +83,7 @@ public EntityCluster(World world, ClusterSetup setup, EntityTypeKey<?> key, Simu
                         .comparesStates(setup.comparesStates()));
         this.setup = setup;
         this.key = key;
-this.hasAllEvents = setup.keepsEvents();
+        this.hasAllEvents = setup.keepsEvents();
         this.invariants = new SplitInvariants(this);
         this.histories = new LogHistories(this);
         this.platform = Platform.of(system().system());
@@ -99,10 +103,10 @@ this.hasAllEvents = setup.keepsEvents();
         setup.clients().forEach(client -> settings().configure(client, nodes()));
         Stream.concat(nodes().stream(), setup.clients().stream())
                 .forEach(machine -> setClockError(machine, Duration.ZERO));
-this.commands = new OperatorCommands(this);
-this.erasures = new Erasures(this);
-this.clients = new Clients(this);
-this.workload = workloadFactory.apply(this);
+        this.commands = new OperatorCommands(this);
+        this.erasures = new Erasures(this);
+        this.clients = new Clients(this);
+        this.workload = workloadFactory.apply(this);
     }
 
     public ClusterSetup setup() {
@@ -121,23 +125,38 @@ this.workload = workloadFactory.apply(this);
         return faults;
     }
 
-    RaftSimulation.Report report() { return report(counts, workload.requestCount(), false, coverage); }
+    RaftSimulation.Report report() {
+        return report(counts, workload.requestCount(), false, coverage);
+    }
 
-    public EntityTypeKey<?> key() { return key; }
+    public EntityTypeKey<?> key() {
+        return key;
+    }
 
-    Workload workload() { return workload; }
+    Workload workload() {
+        return workload;
+    }
 
-    public Clients clients() { return clients; }
+    public Clients clients() {
+        return clients;
+    }
 
-    public OperatorCommands commands() { return commands; }
+    public OperatorCommands commands() {
+        return commands;
+    }
 
-    Erasures erasures() { return erasures; }
-
+    Erasures erasures() {
+        return erasures;
+    }
 
     /** Returns whether the current history must still have its first event. */
-    public boolean hasAllEvents() { return hasAllEvents; }
+    public boolean hasAllEvents() {
+        return hasAllEvents;
+    }
 
-    void setHasAllEvents(boolean value) { hasAllEvents = value; }
+    void setHasAllEvents(boolean value) {
+        hasAllEvents = value;
+    }
 
     /** Counts a fault, an operation or an outcome for the report, and adds it to the trace. */
     public void count(String name) {
@@ -153,14 +172,19 @@ this.workload = workloadFactory.apply(this);
     }
 
     /** Returns whether the run is in its first phase, in which each group has one log. */
-    public boolean checksLogs() { return checksLogs; }
+    public boolean checksLogs() {
+        return checksLogs;
+    }
 
     /** Returns whether every request must succeed now. */
-    public boolean isFailureFree() { return checksLogs && setup.isFailureFree(); }
+    public boolean isFailureFree() {
+        return checksLogs && setup.isFailureFree();
+    }
 
     /** Returns the correct time of day. */
-    public long nowMillis() { return platform.currentTimeMillis(); }
-
+    public long nowMillis() {
+        return platform.currentTimeMillis();
+    }
 
     /** Ends the checks that assume one log for each group, before an operator replaces logs. Applies to the nodes that start from now on. */
     void stopCheckingLogs() {
@@ -190,15 +214,22 @@ this.workload = workloadFactory.apply(this);
     public EntityProcess startClient(List<NodeId> contactPoints) {
         NodeId client = new NodeId("u" + ++clientCount);
         settings().configure(client, contactPoints);
-update(client, systemOf(OPERATOR));
+        update(client, systemOf(OPERATOR));
         start(client);
         return entitiesOn(client).orElseThrow();
     }
 
     /** Initializes the entity type in {@code process}. */
     EntityProcess withEntities(SimulatedProcess process) {
-        SimulatedEntityType.route(process.system(), any -> Objects.requireNonNull(processes.get(world().runningNode().orElse(OPERATOR))).entities());
-EntityProcess started = new EntityProcess(process, new SimulatedEntityType<>(process.raft(), workload.entity(process).withGroups(setup.groups())));
+        SimulatedEntityType.route(
+                process.system(),
+                any -> Objects.requireNonNull(
+                                processes.get(world().runningNode().orElse(OPERATOR)))
+                        .entities());
+        EntityProcess started = new EntityProcess(
+                process,
+                new SimulatedEntityType<>(
+                        process.raft(), workload.entity(process).withGroups(setup.groups())));
         processes.put(process.id(), started);
         return started;
     }
@@ -213,9 +244,12 @@ EntityProcess started = new EntityProcess(process, new SimulatedEntityType<>(pro
     }
 
     /** Kills the process of {@code machine}, if it runs, and starts another. */
-    public void restart(NodeId machine) { kill(machine); start(machine); }
+    public void restart(NodeId machine) {
+        kill(machine);
+        start(machine);
+    }
 
-/** Kills {@code node} and gives it an empty disk. */
+    /** Kills {@code node} and gives it an empty disk. */
     void wipe(NodeId node) {
         kill(node);
         world().disks().of(node).wipe();
@@ -251,7 +285,9 @@ EntityProcess started = new EntityProcess(process, new SimulatedEntityType<>(pro
     }
 
     /** Repeats {@code request} until it succeeds, and returns its result. Fails the run if it does not in time. */
-    public <T> T retry(String violation, Supplier<CompletionStage<T>> request) { return join(retryAsync(violation, request)); }
+    public <T> T retry(String violation, Supplier<CompletionStage<T>> request) {
+        return join(retryAsync(violation, request));
+    }
 
     /** Like {@link #retry}, without waiting. The attempts and the callbacks belong to no node. */
     public <T> CompletionStage<T> retryAsync(String violation, Supplier<CompletionStage<T>> request) {
@@ -261,20 +297,32 @@ EntityProcess started = new EntityProcess(process, new SimulatedEntityType<>(pro
         return result;
     }
 
-    private <T> void attempt(String violation, Supplier<CompletionStage<T>> request, CompletableFuture<T> result, long endNanos) {
-        request.get().whenCompleteAsync((value, failure) -> {
-            if (failure == null) {
-                world().after(0, () -> result.complete(value));
-            } else {
-                require(world().nowNanos() < endNanos, violation, failure);
-                world().after(POLL_INTERVAL.multipliedBy(6), () -> attempt(violation, request, result, endNanos)); } }, world()::execute);
+    private <T> void attempt(
+            String violation, Supplier<CompletionStage<T>> request, CompletableFuture<T> result, long endNanos) {
+        request.get()
+                .whenCompleteAsync(
+                        (value, failure) -> {
+                            if (failure == null) {
+                                world().after(0, () -> result.complete(value));
+                            } else {
+                                require(world().nowNanos() < endNanos, violation, failure);
+                                world().after(
+                                                POLL_INTERVAL.multipliedBy(6),
+                                                () -> attempt(violation, request, result, endNanos));
+                            }
+                        },
+                        world()::execute);
     }
 
-    void addOperation(CompletionStage<?> operation) { inProgress.add(operation); }
+    void addOperation(CompletionStage<?> operation) {
+        inProgress.add(operation);
+    }
 
     /** Waits for the operations that run in the background. */
     public void awaitOperations() {
-        while (!inProgress.isEmpty()) { join(inProgress.remove(0)); }
+        while (!inProgress.isEmpty()) {
+            join(inProgress.remove(0));
+        }
     }
 
     @Override
@@ -291,5 +339,4 @@ EntityProcess started = new EntityProcess(process, new SimulatedEntityType<>(pro
                 List.of(checked.observer(node), faults.observeNextIncarnation(node, InjectedBug.NONE))));
         return workload.instrument(node, id, observe(process, id, group.map(CommittedGroup::raft), observers));
     }
-
 }

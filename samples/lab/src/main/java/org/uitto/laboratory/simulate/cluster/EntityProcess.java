@@ -9,7 +9,11 @@ import org.uitto.testkit.internal.cluster.SimulatedProcess;
 public record EntityProcess(SimulatedProcess process, SimulatedEntityType<?> entities) {
     /** Returns the entity type with the commands of {@code key}. */
     @SuppressWarnings("unchecked") // A cluster has one type.
-    public <C> SimulatedEntityType<C> entities(EntityTypeKey<C> key) { return (SimulatedEntityType<C>) entities; }
+    public <C> SimulatedEntityType<C> entities(EntityTypeKey<C> key) {
+        return (SimulatedEntityType<C>) entities;
+    }
 
-    public Operations operations() { return process.raft().operations(); }
+    public Operations operations() {
+        return process.raft().operations();
+    }
 }

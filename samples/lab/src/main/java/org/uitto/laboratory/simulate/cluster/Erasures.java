@@ -15,7 +15,7 @@ public final class Erasures {
 
     private final EntityCluster cluster;
     private final OperatorCommands commands;
-    
+
     private final List<String> requested = new ArrayList<>();
 
     Erasures(EntityCluster cluster) {
@@ -23,18 +23,18 @@ public final class Erasures {
         this.commands = cluster.commands();
     }
 
-
-
-
-/** Requests an erasure, without waiting. Returns false if no entity is left. */
-boolean startErasure() {
-Optional<String> next = cluster.workload().nextToErase();
-next.ifPresent(id -> {
-requested.add(id);
-cluster.addOperation(cluster.retryAsync("An erasure failed", () -> commands.process().entities().erasure().erase(cluster.key(), id, TIMEOUT)).thenRun(() -> cluster.workload().onErased(id, false)));
-});
-return next.isPresent();
-}
+    /** Requests an erasure, without waiting. Returns false if no entity is left. */
+    boolean startErasure() {
+        Optional<String> next = cluster.workload().nextToErase();
+        next.ifPresent(id -> {
+            requested.add(id);
+            cluster.addOperation(cluster.retryAsync(
+                            "An erasure failed",
+                            () -> commands.process().entities().erasure().erase(cluster.key(), id, TIMEOUT))
+                    .thenRun(() -> cluster.workload().onErased(id, false)));
+        });
+        return next.isPresent();
+    }
 
     /** Erases one entity completely. */
     void eraseOne() {
@@ -46,15 +46,15 @@ return next.isPresent();
     }
 
     /** Waits until the requested erasures are complete. */
-void complete() {
-cluster.awaitOperations();
+    void complete() {
+        cluster.awaitOperations();
         if (!requested.isEmpty() && !commands.membersOfAllGroups().equals(commands.contacts())) {
             commands.upgrade(ProtocolVersion.FOURTH); // Only then do former members delete their copies.
         }
 
         EntityErasure erasure = commands.process().entities().erasure();
         for (String id : requested) {
-            
+
             if (!cluster.join(erasure.awaitCompletion(cluster.key(), id, TIMEOUT)
                     .handle((first, failure) -> failure == null && first.isComplete()))) {
                 forgetLostNodes();
@@ -73,7 +73,6 @@ cluster.awaitOperations();
         for (NodeId node : cluster.nodes()) {
             if (!cluster.world().node(node).isUp()) {
                 cluster.join(commands.process()
-                        
                         .operations()
                         .nodes()
                         .forget(node, Duration.ofSeconds(1))

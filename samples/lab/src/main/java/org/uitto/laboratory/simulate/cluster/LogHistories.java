@@ -24,13 +24,9 @@ public final class LogHistories {
     /** The history of a node with an empty log. */
     public static final int NONE = 0;
 
-    
-
     private final World world;
-private final EntityCluster cluster;
-private final GroupId firstGroup;
-
-    
+    private final EntityCluster cluster;
+    private final GroupId firstGroup;
 
     /** The history that the operator has last written to each disk. */
     private final Map<NodeId, Integer> assigned = new HashMap<>();
@@ -41,21 +37,20 @@ private final GroupId firstGroup;
     /** The groups that have committed an entry in the current history. */
     private final Set<GroupId> bootstrapped = new HashSet<>();
 
-    
-
     private final Set<List<Object>> leaderships = new HashSet<>();
-    
+
     private final Set<List<Object>> configurations = new HashSet<>();
-private int historyCount;
-    
+    private int historyCount;
+
     private int current = NONE;
-private int previous = NONE;
-private int minVoters;
-    
+    private int previous = NONE;
+    private int minVoters;
 
-    LogHistories(EntityCluster cluster) { this.cluster = cluster; this.world = cluster.world(); this.firstGroup = new GroupId(GroupLayout.nameOf(cluster.key(), 0));
+    LogHistories(EntityCluster cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+        this.firstGroup = new GroupId(GroupLayout.nameOf(cluster.key(), 0));
     }
-
 
     /** Returns the number of a new history. */
     int newHistory() {
@@ -67,31 +62,38 @@ private int minVoters;
         return current;
     }
 
-    public int previous() { return previous; }
+    public int previous() {
+        return previous;
+    }
 
-/** Fails the run if a leader uses fewer voters from now on. */
-void requireVoters(int count) { minVoters = count; }
+    /** Fails the run if a leader uses fewer voters from now on. */
+    void requireVoters(int count) {
+        minVoters = count;
+    }
 
-/** Returns the number of configurations that {@link #requireVoters} has checked. */
-int membershipChangeCount() { return configurations.size(); }
+    /** Returns the number of configurations that {@link #requireVoters} has checked. */
+    int membershipChangeCount() {
+        return configurations.size();
+    }
 
-/** Makes {@code history} the current one. If it {@code hasData}, it must not be bootstrapped. */
+    /** Makes {@code history} the current one. If it {@code hasData}, it must not be bootstrapped. */
     void switchTo(int history, boolean hasData) {
         world.trace().add("the current history is", history);
         previous = current;
-current = history;
+        current = history;
         bootstrapped.clear();
-if (hasData) { bootstrapped.add(firstGroup); }
+        if (hasData) {
+            bootstrapped.add(firstGroup);
+        }
     }
 
     /** Starts a history in which all groups but {@code recovered} continue as they are. */
     void recoverOnly(GroupId recovered) {
-        
+
         switchTo(newHistory(), true);
         histories.forEach((node, groups) -> groups.replaceAll(
                 (group, history) -> history == previous && !group.equals(recovered) ? current : history));
     }
-
 
     /** Records that the operator has given {@code node} the data of {@code history}, or an empty disk. */
     void assign(NodeId node, int history) {
@@ -111,18 +113,6 @@ if (hasData) { bootstrapped.add(firstGroup); }
     boolean isForeign(NodeId node) {
         return historyOf(node, firstGroup) != NONE && historyOf(node, firstGroup) != current;
     }
-
-
-
-
-
-
-
-
-
-
-
-
 
     /** Returns the observer for one start of {@code node}. */
     public RoleObserver observer(NodeId node, GroupId group) {
@@ -156,7 +146,7 @@ if (hasData) { bootstrapped.add(firstGroup); }
         if (log.last().term() == 0) {
             assign(node, group, NONE);
         } else if (historyOf(node, group) == NONE && isLeader) {
-            
+
             cluster.require(
                     !bootstrapped.contains(group),
                     "A group was bootstrapped a second time",
@@ -171,10 +161,12 @@ if (hasData) { bootstrapped.add(firstGroup); }
             bootstrapped.add(group);
         }
         if (isLeader && minVoters > 0) {
-configurations.add(List.of(group, log.configurationIndex()));
-log.configurationAt(log.last().index()).ifPresent(members -> cluster.require(members.voters().size() >= minVoters, "A group has shrunk", group, members));
-}
-if (isLeader && leaderships.add(List.of(group, history, node))) {
+            configurations.add(List.of(group, log.configurationIndex()));
+            log.configurationAt(log.last().index())
+                    .ifPresent(members -> cluster.require(
+                            members.voters().size() >= minVoters, "A group has shrunk", group, members));
+        }
+        if (isLeader && leaderships.add(List.of(group, history, node))) {
             world.trace().add(node + " first leads " + group + " of history " + history + " in term", state.term());
         }
     }

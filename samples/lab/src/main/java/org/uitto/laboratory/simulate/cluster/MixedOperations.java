@@ -47,11 +47,11 @@ public final class MixedOperations {
     private final List<NodeId> running = new ArrayList<>();
     private boolean isCrashPending;
 
-    MixedOperations(
-            EntityCluster cluster) {
+    MixedOperations(EntityCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
-        this.commands = cluster.commands(); this.clients = cluster.clients();
+        this.commands = cluster.commands();
+        this.clients = cluster.clients();
         this.random = world.random("mixed operations");
     }
 
@@ -86,10 +86,7 @@ public final class MixedOperations {
             case SPLIT -> split(Draws.any(random, commands.groups()));
             case LEARNER -> commands.groups().forEach(this::addLearner);
             case ERASE -> cluster.erasures().eraseOne();
-            case BACKUP ->
-                cluster.retry(
-                        "No backup succeeded",
-                        () -> commands.backUp(Optional.empty(), false));
+            case BACKUP -> cluster.retry("No backup succeeded", () -> commands.backUp(Optional.empty(), false));
             case RECOVER -> recover(Draws.any(random, commands.groups()));
             case RESTART -> {}
             case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
@@ -189,7 +186,7 @@ public final class MixedOperations {
             return;
         }
         awaitDeletionByFormerMembers(group);
-cluster.workload().beforeMissedSplits();
+        cluster.workload().beforeMissedSplits();
         commands.groups().forEach(commands::awaitMembers);
         if (commands.groups().stream()
                 .allMatch(each -> Collections.disjoint(
@@ -230,7 +227,7 @@ cluster.workload().beforeMissedSplits();
 
     private void loseAndRecover(String group, List<NodeId> lost, List<NodeId> learners) {
         GroupLayout layout = commands.layout();
-        
+
         lost.forEach(cluster::wipe);
         running.removeAll(lost);
         world.runFor(Duration.ofSeconds(2));
@@ -240,11 +237,13 @@ cluster.workload().beforeMissedSplits();
         learners.forEach(cluster::start);
         commands.connectTo(List.copyOf(running));
         cluster.histories().recoverOnly(new GroupId(group));
-cluster.workload().onRecovery(id -> GroupLayout.nameOf(cluster.key(), layout.ownerOf(cluster.key().sliceOf(id))).equals(group));
+        cluster.workload()
+                .onRecovery(id -> GroupLayout.nameOf(
+                                cluster.key(), layout.ownerOf(cluster.key().sliceOf(id)))
+                        .equals(group));
         commands.recover(group, lost);
         clients.setIdle(false);
-cluster.workload().populate();
+        cluster.workload().populate();
         clients.addClient();
     }
-
 }

@@ -35,7 +35,7 @@ import org.uitto.testkit.internal.cluster.PendingWork;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Calls the admin API from the operator's process, as the commands of the CLI do. Most methods block, and the world runs meanwhile. */
-public final class OperatorCommands  {
+public final class OperatorCommands {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -43,7 +43,7 @@ public final class OperatorCommands  {
     record Backup(Path file, Runnable checkpoint, boolean hasAllEvents) {}
 
     private final EntityCluster cluster;
-    
+
     private final Path folder;
     private final List<Backup> backups = new ArrayList<>();
     private List<NodeId> contacts = List.of();
@@ -52,7 +52,11 @@ public final class OperatorCommands  {
     /** Creates a temporary folder for the backups. */
     OperatorCommands(EntityCluster cluster) {
         this.cluster = cluster;
-        try { this.folder = Files.createTempDirectory("uitto-simulation"); } catch (IOException e) { throw new UncheckedIOException("The simulation needs a temporary folder for its backups", e); }
+        try {
+            this.folder = Files.createTempDirectory("uitto-simulation");
+        } catch (IOException e) {
+            throw new UncheckedIOException("The simulation needs a temporary folder for its backups", e);
+        }
     }
 
     /** Runs the commands that follow in a new process with these contact points. */
@@ -87,9 +91,11 @@ public final class OperatorCommands  {
     }
 
     /** Excludes the backups so far from restores, because the next release cannot read them. */
-    public void forgetBackups() { backups.clear(); }
+    public void forgetBackups() {
+        backups.clear();
+    }
 
-/** Starts the first backup of the run, which faults may make fail. Returns false if there has been one. */
+    /** Starts the first backup of the run, which faults may make fail. Returns false if there has been one. */
     boolean startBackup() {
         boolean isFirst = fileCount == 0;
         if (isFirst) {
@@ -99,9 +105,8 @@ public final class OperatorCommands  {
     }
 
     /** Starts a backup, which is incremental if there is a {@code since}. It fails unless it has all groups. */
-    CompletionStage<Boolean> backUp(
-            Optional<Path> since, boolean hasAllEvents) {
-Runnable checkpoint = cluster.workload().checkpoint();
+    CompletionStage<Boolean> backUp(Optional<Path> since, boolean hasAllEvents) {
+        Runnable checkpoint = cluster.workload().checkpoint();
         Path file = folder.resolve(++fileCount + ".uitto");
         return operations()
                 .backups()
@@ -117,7 +122,7 @@ Runnable checkpoint = cluster.workload().checkpoint();
     /** Restores {@code backup} on the first of {@code members}, which is down and has an empty disk. */
     void restore(Path backup, List<NodeId> members) {
         ActorSystem<?> system = cluster.systemOf(members.get(0)).system();
-Map<String, String> settings =
+        Map<String, String> settings =
                 new HashMap<>(Map.of("uitto.node", members.get(0).value()));
         members.forEach(member -> settings.put("uitto.members." + member, SimulatedCluster.addressOf(member)));
         try {
@@ -146,10 +151,7 @@ Map<String, String> settings =
         RecoveryPlan plan = planRecovery(group, lost);
         invariants.assign(new NodeId(plan.survivors().get(0).node()), new GroupId(group), invariants.current());
         RecoveryOutcome outcome = cluster.join(operations().recovery().carryOut(plan, TIMEOUT));
-        cluster.require(
-                outcome.result() == RecoveryOutcome.Result.DONE,
-                "A forced recovery did not complete",
-                outcome);
+        cluster.require(outcome.result() == RecoveryOutcome.Result.DONE, "A forced recovery did not complete", outcome);
     }
 
     List<String> checkSlices() {
@@ -159,9 +161,11 @@ Map<String, String> settings =
     }
 
     /** Plans the moves that drain one of the contact points, and tries each once. */
-void balance(NodeId drained) {
-BalanceGoal goal = BalanceGoal.ALL_GROUPS.without(drained);
-for (NodeId node : contacts) { goal = node.equals(drained) ? goal : goal.with(node, SimulatedCluster.addressOf(node)); }
+    void balance(NodeId drained) {
+        BalanceGoal goal = BalanceGoal.ALL_GROUPS.without(drained);
+        for (NodeId node : contacts) {
+            goal = node.equals(drained) ? goal : goal.with(node, SimulatedCluster.addressOf(node));
+        }
         Balancing balancing = operations().balancing();
         cluster.join(balancing.plan(goal, REPLY_TIMEOUT))
                 .moves()
@@ -250,13 +254,17 @@ for (NodeId node : contacts) { goal = node.equals(drained) ? goal : goal.with(no
 
     /** Returns what the groups still have to do; empty if nothing. */
     public Optional<String> pendingWork() {
-return new PendingWork(cluster, operations()).find(this::groups, group -> configurationOf(group).members().keySet());
-}
+        return new PendingWork(cluster, operations())
+                .find(this::groups, group -> configurationOf(group).members().keySet());
+    }
 
-/** Returns why {@code node} is not ready. */
+    /** Returns why {@code node} is not ready. */
     public List<String> reasonsNotReady(NodeId node) {
-return cluster.entitiesOn(node).map(running -> cluster.join(running.operations().readiness(Duration.ofSeconds(1))).reasons()).orElse(List.of("It is down."));
-}
+        return cluster.entitiesOn(node)
+                .map(running -> cluster.join(running.operations().readiness(Duration.ofSeconds(1)))
+                        .reasons())
+                .orElse(List.of("It is down."));
+    }
 
     public List<NodeId> contacts() {
         return contacts;
@@ -276,6 +284,8 @@ return cluster.entitiesOn(node).map(running -> cluster.join(running.operations()
                 .handle((status, timeout) -> Optional.ofNullable(status)));
     }
 
-/** Deletes the backups and their folder. */
-void deleteBackups() { Folders.delete(folder); }
+    /** Deletes the backups and their folder. */
+    void deleteBackups() {
+        Folders.delete(folder);
+    }
 }

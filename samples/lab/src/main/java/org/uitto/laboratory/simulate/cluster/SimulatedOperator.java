@@ -35,14 +35,14 @@ public final class SimulatedOperator {
     private final OperatorCommands commands;
     private final LogHistories histories;
     private final Clients clients;
-private final Workload workload;
-/** The checkpoint of a cluster without data. */
-private final Runnable emptyCheckpoint;
+    private final Workload workload;
+    /** The checkpoint of a cluster without data. */
+    private final Runnable emptyCheckpoint;
+
     private final SeededRandom random;
     private final List<Backup> backups;
-    
+
     private final MixedOperations mixed;
-    
 
     /** The groups at the end of the last action. */
     private List<String> groups = List.of();
@@ -50,10 +50,19 @@ private final Runnable emptyCheckpoint;
     /** The voters of the current history, sorted by name. */
     private List<NodeId> members = List.of();
 
-    
-
-/** Must be created before any node starts. */
-SimulatedOperator(EntityCluster nodes) { this.world = nodes.world(); this.nodes = nodes; this.commands = nodes.commands(); this.histories = nodes.histories(); this.backups = commands.backups(); this.random = world.random("operator"); this.clients = nodes.clients(); this.workload = nodes.workload(); this.emptyCheckpoint = workload.checkpoint(); this.mixed = new MixedOperations(nodes); }
+    /** Must be created before any node starts. */
+    SimulatedOperator(EntityCluster nodes) {
+        this.world = nodes.world();
+        this.nodes = nodes;
+        this.commands = nodes.commands();
+        this.histories = nodes.histories();
+        this.backups = commands.backups();
+        this.random = world.random("operator");
+        this.clients = nodes.clients();
+        this.workload = nodes.workload();
+        this.emptyCheckpoint = workload.checkpoint();
+        this.mixed = new MixedOperations(nodes);
+    }
 
     /** Takes over the cluster if it {@code isRunning}, and otherwise bootstraps one. */
     void start(boolean isRunning) {
@@ -76,7 +85,7 @@ SimulatedOperator(EntityCluster nodes) { this.world = nodes.world(); this.nodes 
         List<NodeId> next = random.chance(0.5) ? nodes.setup().members() : some(nodes.nodes(), 3);
         commands.moveTo(next);
         setMembers(next);
-        
+
         nodes.stopCheckingLogs();
         others().forEach(nodes::wipe);
         members.forEach(nodes::kill);
@@ -87,12 +96,13 @@ SimulatedOperator(EntityCluster nodes) { this.world = nodes.world(); this.nodes 
 
     /** Performs a random action. */
     public void performAny() {
-        List<OperatorAction> possible = Stream.of(OperatorAction.values()).filter(this::canDo).toList();
+        List<OperatorAction> possible =
+                Stream.of(OperatorAction.values()).filter(this::canDo).toList();
         // Old nodes exist only after some actions, so an equal share would make their return rare.
         OperatorAction action = possible.contains(OperatorAction.OLD_NODES_RETURN) && random.chance(0.3)
                 ? OperatorAction.OLD_NODES_RETURN
                 : random.chance(0.15) ? OperatorAction.MIXED : possible.get(random.below(possible.size()));
-        
+
         perform(action);
     }
 
@@ -109,11 +119,13 @@ SimulatedOperator(EntityCluster nodes) { this.world = nodes.world(); this.nodes 
 
     /** Lets some time pass, performs {@code action}, and checks the result. Does nothing if the cluster or the workload does not allow it. */
     public void perform(OperatorAction action) {
-if (!canDo(action) || !workload.prepare(action)) { return; }
-clients.setIdle(false);
-clients.accompanyOperation();
-runForUpTo(3);
-nodes.count(action.name());
+        if (!canDo(action) || !workload.prepare(action)) {
+            return;
+        }
+        clients.setIdle(false);
+        clients.accompanyOperation();
+        runForUpTo(3);
+        nodes.count(action.name());
         world.trace().add("the members are " + members);
         switch (action) {
             case BACKUP -> backUp();
@@ -134,7 +146,7 @@ nodes.count(action.name());
             case SPLIT -> split();
             case ERASE -> nodes.erasures().eraseOne();
             case AUTOMATIC_REPAIR -> gather(new AutomaticRepair(nodes).run(members));
-case MIXED -> mix(mixed.drawSteps());
+            case MIXED -> mix(mixed.drawSteps());
         }
         checkAll();
     }
@@ -148,11 +160,11 @@ case MIXED -> mix(mixed.drawSteps());
     public void mix(List<MixedOperations.Step> steps) {
         steps.forEach(step -> nodes.count("MIXED: " + step));
         nodes.setHasAllEvents(nodes.hasAllEvents() && !steps.contains(MixedOperations.Step.RECOVER));
-gather(mixed.run(members, steps));
-}
+        gather(mixed.run(members, steps));
+    }
 
-/** Moves all groups to the same nodes. */
-private void gather(List<NodeId> running) {
+    /** Moves all groups to the same nodes. */
+    private void gather(List<NodeId> running) {
         List<NodeId> staying = some(running, running.size() < 3 ? 1 : 3);
         setMembers(running);
         replace(without(running, staying), List.of());
@@ -166,7 +178,7 @@ private void gather(List<NodeId> running) {
                 () -> members.stream().allMatch(node -> groups.stream().allMatch(group -> takesPart(node, group))),
                 this::statuses);
         clients.checkService(members);
-workload.check();
+        workload.check();
     }
 
     private boolean takesPart(NodeId node, String group) {
@@ -208,8 +220,8 @@ workload.check();
     private void bootstrap() {
         replaceCluster(anyMembers(), List.of());
         histories.switchTo(histories.newHistory(), false);
-emptyCheckpoint.run();
-nodes.setHasAllEvents(nodes.setup().keepsEvents());
+        emptyCheckpoint.run();
+        nodes.setHasAllEvents(nodes.setup().keepsEvents());
         members.forEach(nodes::start);
         clients.addClient();
         workload.populate();
@@ -242,8 +254,8 @@ nodes.setHasAllEvents(nodes.setup().keepsEvents());
     private void restore(Backup backup, List<NodeId> next, List<NodeId> forgotten) {
         replaceCluster(next, forgotten);
         histories.switchTo(writeBackup(backup), true);
-backup.checkpoint().run();
-nodes.setHasAllEvents(backup.hasAllEvents());
+        backup.checkpoint().run();
+        nodes.setHasAllEvents(backup.hasAllEvents());
         members.forEach(nodes::start);
         clients.addClient();
     }
@@ -316,7 +328,7 @@ nodes.setHasAllEvents(backup.hasAllEvents());
             survivors.forEach(nodes::start);
         }
         histories.switchTo(histories.newHistory(), true);
-workload.onRecovery(entityId -> true);
+        workload.onRecovery(entityId -> true);
         groups.forEach(group -> commands.recover(group, lost));
         nodes.setHasAllEvents(false); // The survivors may not have copied them all.
         setMembers(survivors);

@@ -31,13 +31,13 @@ public final class SplitInvariants {
     private final List<Split> splits = new ArrayList<>();
     private final List<Consumer<Stage>> listeners = new ArrayList<>();
     private final List<BiConsumer<CommittedGroup, EntityEvent>> eventListeners = new ArrayList<>();
-private Stage stage = Stage.NO_SPLIT;
+    private Stage stage = Stage.NO_SPLIT;
 
     SplitInvariants(EntityCluster cluster) {
-ClusterSetup setup = cluster.setup();
+        ClusterSetup setup = cluster.setup();
         this.world = cluster.world();
         this.cluster = cluster;
-        
+
         this.initialGroups = setup.groups();
         for (EntityGroup initial : layout().groups(cluster.key())) {
             CommittedGroup group = addGroup(setup.members());
@@ -51,9 +51,6 @@ ClusterSetup setup = cluster.setup();
         groups.add(group);
         return group;
     }
-
-
-
 
     /** Returns the committed layout. */
     public GroupLayout layout() {
@@ -96,10 +93,12 @@ ClusterSetup setup = cluster.setup();
     }
 
     /** Adds a listener for each committed event. The slices of the groups already reflect it. */
-    public void onEvent(BiConsumer<CommittedGroup, EntityEvent> listener) { eventListeners.add(listener); }
+    public void onEvent(BiConsumer<CommittedGroup, EntityEvent> listener) {
+        eventListeners.add(listener);
+    }
 
-private void onCommitted(CommittedGroup group, EntityEvent event) {
-        
+    private void onCommitted(CommittedGroup group, EntityEvent event) {
+
         if (event instanceof EntityEvent.SplitUpdated updated) {
             onUpdate(updated.split());
         } else if (event instanceof EntityEvent.SlicesMoved cut) {
@@ -120,8 +119,8 @@ private void onCommitted(CommittedGroup group, EntityEvent event) {
                     "A group committed an event for a slice that it does not own",
                     group,
                     event);
-            }
-eventListeners.forEach(listener -> listener.accept(group, event));
+        }
+        eventListeners.forEach(listener -> listener.accept(group, event));
         if (event.entityId().isEmpty()) {
             world.trace().add(TimeUnit.NANOSECONDS.toMillis(world.nowNanos()) + " ms: " + group + " commits " + event);
             checkOwners(event);

@@ -40,9 +40,11 @@ public interface Workload {
     }
 
     /** Returns whether a rebuild may change a state, although the event handler is the same. */
-default boolean mayRebuildChangeStates() { return false; }
+    default boolean mayRebuildChangeStates() {
+        return false;
+    }
 
-/** Returns the next entity to erase, if there is one. */
+    /** Returns the next entity to erase, if there is one. */
     Optional<String> nextToErase();
 
     /** Called when an erasure is committed, and again when it is reported as complete. */

@@ -42,7 +42,6 @@ record Cart(
         @Nullable TimerScheduler<Command> scheduler) {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Cart");
 
-    
     private static final State EMPTY = new Values.AdaptedState(List.of(), 0, 0, Entry.NONE);
 
     Cart with(TimerScheduler<Command> timers) {

@@ -41,7 +41,8 @@ enum CartView {
 
     static List<CartView> of(Program program, Release release) {
         return Stream.of(values())
-                .filter(view -> program.has(Feature.VIEWS) && view.releases.contains(release.version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW)))
+                .filter(view -> program.has(Feature.VIEWS)
+                        && view.releases.contains(release.version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW)))
                 .toList();
     }
 

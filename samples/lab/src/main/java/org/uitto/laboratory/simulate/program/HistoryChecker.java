@@ -32,7 +32,7 @@ final class HistoryChecker {
     private static final Action READ = Action.of(Kind.GET, 0);
 
     private final Program program;
-private final boolean isFailureFree;
+    private final boolean isFailureFree;
     private final List<Request> requests;
     private final Set<String> deleted;
     private final Map<String, Long> erasedNanos;
@@ -51,8 +51,14 @@ private final boolean isFailureFree;
 
     private final Map<String, List<Message>> received = new TreeMap<>();
 
-    HistoryChecker(Program program, boolean isFailureFree, List<Request> requests, Set<String> deleted, Map<String, Long> erasedNanos) {
-        this.program = program; this.isFailureFree = isFailureFree;
+    HistoryChecker(
+            Program program,
+            boolean isFailureFree,
+            List<Request> requests,
+            Set<String> deleted,
+            Map<String, Long> erasedNanos) {
+        this.program = program;
+        this.isFailureFree = isFailureFree;
         this.requests = requests;
         this.deleted = deleted;
         this.erasedNanos = erasedNanos;
@@ -161,8 +167,7 @@ private final boolean isFailureFree;
         Request request = requestOf(action.id(), Values.digestOf(action.items()));
         if (action.kind() == Kind.RECEIVE) {
             List<View> replies = request.messageReplies;
-            boolean isRight =
-                    replies.equals(List.of(outcome.reply())) || (replies.isEmpty() && !isFailureFree);
+            boolean isRight = replies.equals(List.of(outcome.reply())) || (replies.isEmpty() && !isFailureFree);
             require(
                     isRight || mayLackMessages(request) || request.mayRepeatMessages,
                     "The reply to a message is wrong",
@@ -284,7 +289,8 @@ private final boolean isFailureFree;
 
     /** Returns whether an erasure or a recovery may have discarded the messages that {@code request} caused, or their events. */
     private boolean mayLackMessages(Request request) {
-        return request.mayLoseMessages || request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L)
+        return request.mayLoseMessages
+                || request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L)
                 || request.sentNanos <= erasedNanos.getOrDefault(request.action.peer(), -1L);
     }
 

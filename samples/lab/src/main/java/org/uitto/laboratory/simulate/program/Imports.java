@@ -25,7 +25,7 @@ import org.uitto.testkit.SeededRandom;
 
 /** Imports entities into a running cluster. */
 record Imports(Program program, EntityCluster cluster, ProgramRequests client, SeededRandom random) {
-private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Sends two batches as {@code EntityImport} does, to a new entity for which the client's commands compete. */
     CompletionStage<?> importEntity() {
@@ -38,14 +38,14 @@ private static final Duration TIMEOUT = Duration.ofSeconds(10);
             requests.add(new Request(entityId, action, cluster.world().nowNanos(), ""));
         }
         client.requests.addAll(requests);
-        
+
         return importBatch(requests, 0, 2).thenCompose(done -> importBatch(requests, 2, 4));
     }
 
     private CompletionStage<?> importBatch(List<Request> requests, int from, int to) {
         String entityId = requests.get(0).entityId;
         EntityProcess operator = cluster.commands().process();
-ActorSystem<?> system = operator.process().system();
+        ActorSystem<?> system = operator.process().system();
         Cart cart = new Cart(program, Release.of(system), entityId, system.ignoreRef(), () -> false, null);
         List<OldEvent> events = new ArrayList<>();
         State state = cart.emptyState();
@@ -70,9 +70,10 @@ ActorSystem<?> system = operator.process().system();
                 });
         return cluster.retryAsync("An import keeps failing", send).thenAccept(answer -> {
             if (answer.upTo() >= to) {
-                requests.subList(from, to).forEach(request -> request.repliedNanos = cluster.world().nowNanos());
+                requests.subList(from, to)
+                        .forEach(request ->
+                                request.repliedNanos = cluster.world().nowNanos());
             }
         });
     }
-
 }

@@ -13,13 +13,7 @@ import org.uitto.testkit.SeededRandom;
  * @param settings the limits and other settings, as lines of HOCON
  * @param operations the operations, in the order in which they start
  */
-record Program(
-        Style style,
-        StateKind state,
-        Set<Feature> features,
-        
-        List<String> settings,
-        List<Operation> operations) {
+record Program(Style style, StateKind state, Set<Feature> features, List<String> settings, List<Operation> operations) {
 
     /** The superclass of the entity. */
     enum Style {
@@ -42,7 +36,7 @@ record Program(
     /** The independent choices. Most are absent from a run, because one can mask the bugs of another. */
     enum Feature {
         /** Pekko's Jackson serializer, if it is on the class path. */
-JACKSON(0.3),
+        JACKSON(0.3),
         ADAPTERS(0.3),
         /** The state has hundreds of values. */
         LARGE_STATE(0.4),
@@ -61,14 +55,13 @@ JACKSON(0.3),
         /** The handler of messages throws for some time. */
         FAILING_RECEIVER(0.3),
         KEYS(0.5),
-        
 
         /** The entity type has the views of {@link CartView}. */
         VIEWS(0.5),
 
         /** Migrations have {@code @SchemaVersion}. */
-DECLARED_VERSIONS(0.5),
-/** Classes are identified by their names, from the start or from a later release on. */
+        DECLARED_VERSIONS(0.5),
+        /** Classes are identified by their names, from the start or from a later release on. */
         NO_IDS(0.4);
 
         private final double probability;
@@ -78,31 +71,34 @@ DECLARED_VERSIONS(0.5),
         }
     }
 
-
     static Program generate(SeededRandom random, List<Operation> operations) {
         Style style = anyOf(random, Style.REPLICATED, Style.EVENT_SOURCED, Style.EVENT_SOURCED, Style.DURABLE_STATE);
         StateKind state = random.chance(0.3) ? StateKind.MUTABLE : anyOf(random, StateKind.values());
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature feature : Feature.values()) {
-            if ( random.chance(feature.probability)) {
+            if (random.chance(feature.probability)) {
                 features.add(feature);
             }
         }
-        if (Program.class.getResource("/org/apache/pekko/serialization/jackson/JacksonMigration.class") == null) { features.remove(Feature.JACKSON); }
-if (operations.contains(Operation.UPDATE)) { // Releases change the class of the stored empty state.
-features.remove(Feature.ADAPTERS);
-state = state == StateKind.CONSTANT ? state : StateKind.IMMUTABLE;
-}
-if (style == Style.REPLICATED) { // It has no adapters, and its state is never null.
+        if (Program.class.getResource("/org/apache/pekko/serialization/jackson/JacksonMigration.class") == null) {
+            features.remove(Feature.JACKSON);
+        }
+        if (operations.contains(Operation.UPDATE)) { // Releases change the class of the stored empty state.
+            features.remove(Feature.ADAPTERS);
+            state = state == StateKind.CONSTANT ? state : StateKind.IMMUTABLE;
+        }
+        if (style == Style.REPLICATED) { // It has no adapters, and its state is never null.
             features.remove(Feature.ADAPTERS);
             state = state == StateKind.NULL ? StateKind.IMMUTABLE : state;
         }
-        
+
         if (operations.contains(Operation.UPGRADE) && operations.contains(Operation.UPDATE)) {
             features.remove(Feature.KEYS); // In version 4, a repeat with changed classes is a different command.
         }
-        if (features.contains(Feature.JACKSON) || operations.contains(Operation.UPGRADE)) { features.remove(Feature.NO_IDS); }
-return new Program(style, state, features, settings(random, features), operations);
+        if (features.contains(Feature.JACKSON) || operations.contains(Operation.UPGRADE)) {
+            features.remove(Feature.NO_IDS);
+        }
+        return new Program(style, state, features, settings(random, features), operations);
     }
 
     private static List<String> settings(SeededRandom random, Set<Feature> features) {
@@ -111,7 +107,6 @@ return new Program(style, state, features, settings(random, features), operation
                 "pekko.cluster.sharding.remember-entities = on",
                 "pekko.cluster.sharding.passivate-idle-entity-after = " + random.between(100, 1_000) + " ms",
                 "uitto.entities.awake = " + random.between(1, 2),
-                
                 "uitto.messages.max-outbox-messages = " + random.between(1, 4),
                 "uitto.messages.max-inbox-bytes = " + random.between(500, 4_000)));
         if (!features.contains(Feature.FAILING_RECEIVER)) { // Otherwise its messages would be parked.
@@ -133,5 +128,4 @@ return new Program(style, state, features, settings(random, features), operation
     boolean has(Operation operation) {
         return operations.contains(operation);
     }
-
 }

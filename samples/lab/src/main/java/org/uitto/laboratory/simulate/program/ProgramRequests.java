@@ -34,7 +34,6 @@ import org.uitto.testkit.World;
 final class ProgramRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
     private static final int MAX_ATTEMPTS = 3;
-    
 
     /** Gets one command at the start, so that the operations find an old record. */
     static final String IDLE_ENTITY = "dora";
@@ -47,15 +46,14 @@ final class ProgramRequests {
     final Set<String> deleted = new HashSet<>();
 
     /** Whether new commands may have idempotency keys. */
-boolean usesKeys = true;
+    boolean usesKeys = true;
 
-private final Program program;
+    private final Program program;
     private final EntityCluster cluster;
     private final World world;
     private final SeededRandom random;
-    
+
     private int scheduledCount;
-    
 
     ProgramRequests(Program program, EntityCluster cluster) {
         this.program = program;
@@ -65,28 +63,25 @@ private final Program program;
         this.generator = new CommandGenerator(program, world.random("commands"));
     }
 
-
-
-
     /** Describes the first few requests that have no outcome. */
     String describePending() {
-        return scheduledCount + " scheduled, and " + requests.stream().filter(Request::isInProgress).limit(5).toList();
+        return scheduledCount + " scheduled, and "
+                + requests.stream().filter(Request::isInProgress).limit(5).toList();
     }
 
-boolean isIdle() { return scheduledCount == 0 && requests.stream().noneMatch(Request::isInProgress); }
-
-
-
+    boolean isIdle() {
+        return scheduledCount == 0 && requests.stream().noneMatch(Request::isInProgress);
+    }
 
     /** Sends a random command. */
-void sendAny(EntityProcess sender, String entityId) {
-if (program.has(Feature.DELETE) && random.chance(0.04)) {
-deleted.add(entityId);
-entity(sender, entityId).delete(TIMEOUT);
-return;
-}
-Action action = generator.next(cluster.nowMillis());
-boolean hasKey = usesKeys && program.has(Feature.KEYS) && action.kind() != Kind.GET && random.chance(0.5);
+    void sendAny(EntityProcess sender, String entityId) {
+        if (program.has(Feature.DELETE) && random.chance(0.04)) {
+            deleted.add(entityId);
+            entity(sender, entityId).delete(TIMEOUT);
+            return;
+        }
+        Action action = generator.next(cluster.nowMillis());
+        boolean hasKey = usesKeys && program.has(Feature.KEYS) && action.kind() != Kind.GET && random.chance(0.5);
         Request request = send(sender, entityId, action, hasKey);
         if (hasKey && action.kind() == Kind.ADD && random.chance(0.2)) {
             List<Long> reversed = new ArrayList<>(action.items());
@@ -95,29 +90,35 @@ boolean hasKey = usesKeys && program.has(Feature.KEYS) && action.kind() != Kind.
                 reversed.add(1L);
             }
             request.sharesKey = true;
-            after(zeroOrUpTo(2_000), sender, next -> send(next, entityId, action.withItems(reversed), true).sharesKey = true);
+            after(
+                    zeroOrUpTo(2_000),
+                    sender,
+                    next -> send(next, entityId, action.withItems(reversed), true).sharesKey = true);
         }
     }
 
-
-
     /** Sends a command without a key. */
-Request send(EntityProcess sender, String entityId, Kind kind) { return send(sender, entityId, generator.next(kind, cluster.nowMillis()), false); }
+    Request send(EntityProcess sender, String entityId, Kind kind) {
+        return send(sender, entityId, generator.next(kind, cluster.nowMillis()), false);
+    }
 
-private Request send(EntityProcess sender, String entityId, Action action, boolean hasKey) {
-Request request = new Request(entityId, action, world.nowNanos(), sender.process().toString());
-request.hasKey = hasKey;
-requests.add(request);
-world.node(sender.process().id()).execute(() -> attempt(sender, request, Release.of(sender.process().system())));
-return request;
-}
+    private Request send(EntityProcess sender, String entityId, Action action, boolean hasKey) {
+        Request request =
+                new Request(entityId, action, world.nowNanos(), sender.process().toString());
+        request.hasKey = hasKey;
+        requests.add(request);
+        world.node(sender.process().id())
+                .execute(() ->
+                        attempt(sender, request, Release.of(sender.process().system())));
+        return request;
+    }
 
-/** A repeat has the classes of the current release, but not the fields that were added since {@code first}. */
+    /** A repeat has the classes of the current release, but not the fields that were added since {@code first}. */
     private void attempt(EntityProcess sender, Request request, Release first) {
         Release release = Release.of(sender.process().system());
-if (first.has(Edit.USE_COMMAND_FIELD) && !release.has(Edit.USE_COMMAND_FIELD)) {
-return; // This sender would repeat the key with another command.
-}
+        if (first.has(Edit.USE_COMMAND_FIELD) && !release.has(Edit.USE_COMMAND_FIELD)) {
+            return; // This sender would repeat the key with another command.
+        }
         Function<ActorRef<StatusReply<View>>, Command> command = replyTo -> !first.has(Edit.USE_COMMAND_FIELD)
                 ? release.command(request.action, replyTo)
                 : release.fullCommand(request.action, replyTo);
@@ -129,14 +130,15 @@ return; // This sender would repeat the key with another command.
                         ? entity.read(Consistency.linearizable(), command, TIMEOUT)
                         : entity.ask(command, TIMEOUT);
         request.isAbandoned |= cluster.nodes().contains(sender.process().id());
-CompletableFuture<StatusReply<View>> result = outcome.toCompletableFuture().copy();
+        CompletableFuture<StatusReply<View>> result =
+                outcome.toCompletableFuture().copy();
 
-var unused = result.whenComplete((reply, failure) -> world.after(0, () -> {
-
-request.isAbandoned |= !sender.process().isAlive();
-onOutcome(sender, request, first, reply, failure);
-}));
-world.node(sender.process().id()).onDeath(() -> result.completeExceptionally(new TimeoutException("The sender has stopped")));
+        var unused = result.whenComplete((reply, failure) -> world.after(0, () -> {
+            request.isAbandoned |= !sender.process().isAlive();
+            onOutcome(sender, request, first, reply, failure);
+        }));
+        world.node(sender.process().id())
+                .onDeath(() -> result.completeExceptionally(new TimeoutException("The sender has stopped")));
         if (request.hasKey && request.attemptCount == 1 && random.chance(0.4)) {
             after(zeroOrUpTo(5_000), sender, next -> attempt(next, request, first));
         }
@@ -148,8 +150,13 @@ world.node(sender.process().id()).onDeath(() -> result.completeExceptionally(new
         return hasFingerprint ? keyed.withFingerprint(action.toString()) : keyed;
     }
 
-    private void onOutcome(EntityProcess sender, Request request, Release first, StatusReply<View> reply, @Nullable Throwable failure) {
-        
+    private void onOutcome(
+            EntityProcess sender,
+            Request request,
+            Release first,
+            StatusReply<View> reply,
+            @Nullable Throwable failure) {
+
         if (failure == null) {
             request.replies.add(reply);
             request.repliedNanos = Math.min(request.repliedNanos, world.nowNanos());
@@ -160,7 +167,8 @@ world.node(sender.process().id()).onDeath(() -> result.completeExceptionally(new
             }
         }
         Kind kind = request.action.kind();
-        if (kind == Kind.PAUSE || (kind == Kind.RESUME && failure != null && !cluster.clients().isIdle())) {
+        if (kind == Kind.PAUSE
+                || (kind == Kind.RESUME && failure != null && !cluster.clients().isIdle())) {
             after(random.between(1, 1_500), sender, next -> send(next, request.entityId, Kind.RESUME));
         }
     }
@@ -177,19 +185,18 @@ world.node(sender.process().id()).onDeath(() -> result.completeExceptionally(new
     }
 
     /** Runs {@code task} later, with the operator's process if {@code sender} does not run then. */
-private void after(long millis, EntityProcess sender, Consumer<EntityProcess> task) {
+    private void after(long millis, EntityProcess sender, Consumer<EntityProcess> task) {
         scheduledCount++;
         world.after(Duration.ofMillis(millis), () -> {
             scheduledCount--;
-            boolean runs = sender.process().isAlive() && !world.node(sender.process().id()).isPaused();
-EntityProcess next = runs ? sender : cluster.commands().process();
-world.node(next.process().id()).execute(() -> task.accept(next));
+            boolean runs = sender.process().isAlive()
+                    && !world.node(sender.process().id()).isPaused();
+            EntityProcess next = runs ? sender : cluster.commands().process();
+            world.node(next.process().id()).execute(() -> task.accept(next));
         });
     }
 
-
-
-
-
-private static EntityRef<Command> entity(EntityProcess sender, String entityId) { return ClusterSharding.get(sender.process().system()).entityRefFor(Cart.KEY, entityId); }
+    private static EntityRef<Command> entity(EntityProcess sender, String entityId) {
+        return ClusterSharding.get(sender.process().system()).entityRefFor(Cart.KEY, entityId);
+    }
 }

@@ -51,7 +51,12 @@ public final class ProgramWorkload implements Workload {
     /** Bounds the cost of an action that lasts long. */
     private static final int MAX_REQUESTS_PER_CHECK = 400;
     /** The actions during which clients may be served by nodes of another history. */
-    private static final Set<OperatorAction> WITH_FOREIGN_NODES = EnumSet.of(OperatorAction.RESTORE_ON_MAJORITY, OperatorAction.RESTORE_ON_MINORITY, OperatorAction.RECOVER, OperatorAction.NEW_CLUSTER, OperatorAction.OLD_NODES_RETURN);
+    private static final Set<OperatorAction> WITH_FOREIGN_NODES = EnumSet.of(
+            OperatorAction.RESTORE_ON_MAJORITY,
+            OperatorAction.RESTORE_ON_MINORITY,
+            OperatorAction.RECOVER,
+            OperatorAction.NEW_CLUSTER,
+            OperatorAction.OLD_NODES_RETURN);
 
     private final World world;
     private final Program program;
@@ -67,31 +72,46 @@ public final class ProgramWorkload implements Workload {
     private long settledNanos;
     /** The last time at which requests may have been undone. */
     private long undoneNanos = -1;
+
     private int sentSinceCheck;
     private boolean hasForeignNodes;
     private boolean isReceiverFailing;
 
     private ProgramWorkload(Program program, EntityCluster cluster) {
-        this.world = cluster.world(); this.program = program; this.cluster = cluster;
+        this.world = cluster.world();
+        this.program = program;
+        this.cluster = cluster;
         this.random = world.random("schedule");
         this.client = new ProgramRequests(program, cluster);
         this.views = new ViewChecker(program, cluster);
         this.rollouts = new Rollouts(program, cluster, random);
-        Stream.concat(Stream.of(program.style(), program.state()), program.features().stream()).forEach(choice -> cluster.count("PROGRAM: " + choice));
+        Stream.concat(Stream.of(program.style(), program.state()), program.features().stream())
+                .forEach(choice -> cluster.count("PROGRAM: " + choice));
     }
 
     /** Returns a cluster with the program of the world's seed. The setup must keep all events. */
     public static EntityCluster cluster(World world, ClusterSetup setup) {
         Program program = Program.generate(world.random("program"), setup.operations());
-        return new EntityCluster(world, setup, Cart.KEY, Rollouts.firstRelease(program, world.random("first release")).config(), cluster -> new ProgramWorkload(program, cluster));
+        return new EntityCluster(
+                world,
+                setup,
+                Cart.KEY,
+                Rollouts.firstRelease(program, world.random("first release")).config(),
+                cluster -> new ProgramWorkload(program, cluster));
     }
 
     @Override
     public Entity<?, ?> entity(SimulatedProcess process) {
         Release release = Release.of(process.system());
-        ActorRef<StatusReply<View>> observer = observers.computeIfAbsent(process.system(), system -> observer(system, "message-replies", client::onMessageReply));
-        return Entity.of(Cart.KEY, context -> CartBehaviors.of(new Cart(program, release, context.getEntityId(), observer, () -> isReceiverFailing, null)))
-                .withViews(CartView.of(program, release).stream().map(each -> each.view).toArray(org.uitto.entity.View<?, ?>[]::new));
+        ActorRef<StatusReply<View>> observer = observers.computeIfAbsent(
+                process.system(), system -> observer(system, "message-replies", client::onMessageReply));
+        return Entity.of(
+                        Cart.KEY,
+                        context -> CartBehaviors.of(new Cart(
+                                program, release, context.getEntityId(), observer, () -> isReceiverFailing, null)))
+                .withViews(CartView.of(program, release).stream()
+                        .map(each -> each.view)
+                        .toArray(org.uitto.entity.View<?, ?>[]::new));
     }
 
     /** Spawns an actor that belongs to no node, and passes on the replies that it gets. */
@@ -105,9 +125,10 @@ public final class ProgramWorkload implements Workload {
                 Props.empty());
     }
 
-
     @Override
-    public List<String> entityIds() { return client.entityIds; }
+    public List<String> entityIds() {
+        return client.entityIds;
+    }
 
     @Override
     public void populate() {
@@ -119,7 +140,9 @@ public final class ProgramWorkload implements Workload {
         }
     }
 
-    private EntityProcess operator() { return cluster.commands().process(); }
+    private EntityProcess operator() {
+        return cluster.commands().process();
+    }
 
     /** Sends commands of one kind until one has a reply. */
     private View awaitReply(EntityProcess sender, String entityId, Kind kind) {
@@ -127,7 +150,9 @@ public final class ProgramWorkload implements Workload {
         while (true) {
             Request request = client.send(sender, entityId, kind);
             world.runUntil(() -> !request.isInProgress(), EntityCluster.LIMIT);
-            if (request.view().isPresent()) { return request.view().get(); }
+            if (request.view().isPresent()) {
+                return request.view().get();
+            }
             HistoryChecker.require(world.nowNanos() < endNanos, "An entity is unavailable", request);
             world.runFor(Duration.ofSeconds(1));
         }
@@ -137,15 +162,19 @@ public final class ProgramWorkload implements Workload {
     public void send(EntityProcess sender, String entityId) {
         if (rollouts.mayServe(sender) && sentSinceCheck++ < MAX_REQUESTS_PER_CHECK) {
             client.sendAny(sender, entityId);
-            if (program.has(Feature.VIEWS) && random.chance(0.3)) { views.send(sender); }
+            if (program.has(Feature.VIEWS) && random.chance(0.3)) {
+                views.send(sender);
+            }
         }
     }
 
     @Override
     public CompletionStage<?> perform(Operation operation) {
-        if (operation == Operation.IMPORT) { return new Imports(program, cluster, client, random).importEntity(); }
+        if (operation == Operation.IMPORT) {
+            return new Imports(program, cluster, client, random).importEntity();
+        }
         sentSinceCheck = Math.min(sentSinceCheck, MAX_REQUESTS_PER_CHECK / 2);
-rollouts.deployNext();
+        rollouts.deployNext();
         return CompletableFuture.completedFuture(true);
     }
 
@@ -158,14 +187,20 @@ rollouts.deployNext();
     }
 
     @Override
-public boolean mayRebuildChangeStates() { return rollouts.mayHaveOtherFields(); }
+    public boolean mayRebuildChangeStates() {
+        return rollouts.mayHaveOtherFields();
+    }
 
-@Override
-    public Optional<String> nextToErase() { return Optional.of(cluster.clients().anyEntity()); }
+    @Override
+    public Optional<String> nextToErase() {
+        return Optional.of(cluster.clients().anyEntity());
+    }
 
     @Override
     public void onErased(String entityId, boolean isComplete) {
-        if (!isComplete) { erasedNanos.put(entityId, world.nowNanos()); }
+        if (!isComplete) {
+            erasedNanos.put(entityId, world.nowNanos());
+        }
     }
 
     @Override
@@ -186,7 +221,9 @@ public boolean mayRebuildChangeStates() { return rollouts.mayHaveOtherFields(); 
 
     /** The model needs every event of an entity that survives. */
     @Override
-    public void beforeMissedSplits() { settle(); }
+    public void beforeMissedSplits() {
+        settle();
+    }
 
     @Override
     public void onRecovery(Predicate<String> isAffected) {
@@ -195,25 +232,35 @@ public boolean mayRebuildChangeStates() { return rollouts.mayHaveOtherFields(); 
     }
 
     @Override
-    public void checkService(EntityProcess process) { client.entityIds.forEach(id -> awaitReply(process, id, Kind.GET)); }
+    public void checkService(EntityProcess process) {
+        client.entityIds.forEach(id -> awaitReply(process, id, Kind.GET));
+    }
 
     @Override
     public void check() {
-        if (hasForeignNodes) { onUndone(settledNanos, settledNanos);
-client.requests.forEach(request -> request.mayRepeatMessages = true); }
+        if (hasForeignNodes) {
+            onUndone(settledNanos, settledNanos);
+            client.requests.forEach(request -> request.mayRepeatMessages = true);
+        }
         Map<String, View> states = settle();
         sentSinceCheck = 0;
         cluster.commands().upgrade(ProtocolVersion.PRESENT); // A restore or a split may have left an old version.
         ActorSystem<?> system = operator().process().system();
         Events stream = new Events(system, operator().process().raft()::eventPages);
-        List<EntityEvent> events = readAll(() -> stream.currentEventsBySlices(Cart.KEY, 0, EntityTypeKey.SLICES - 1, EventOffset.NONE).map(EventEnvelope::event));
-        HistoryChecker history = new HistoryChecker(program, cluster.isFailureFree(), client.requests, client.deleted, erasedNanos);
+        List<EntityEvent> events =
+                readAll(() -> stream.currentEventsBySlices(Cart.KEY, 0, EntityTypeKey.SLICES - 1, EventOffset.NONE)
+                        .map(EventEnvelope::event));
+        HistoryChecker history =
+                new HistoryChecker(program, cluster.isFailureFree(), client.requests, client.deleted, erasedNanos);
         history.check(events, states);
         views.checkFinalStates(states);
         views.checkAnswers(history, erasedNanos, undoneNanos, states.keySet());
         SimulatedEntityType<?> type = operator().entities();
         ExportChecker.checkEvents(readAll(() -> type.export().events().mapConcat(ExportPage::lines)), events);
-        ExportChecker.checkStates(readAll(() -> type.export().states().mapConcat(ExportPage::lines)), states, cluster.retry("A count keeps failing", () -> type.count(TIMEOUT)));
+        ExportChecker.checkStates(
+                readAll(() -> type.export().states().mapConcat(ExportPage::lines)),
+                states,
+                cluster.retry("A count keeps failing", () -> type.count(TIMEOUT)));
         if (cluster.checksLogs()) {
             KitChecker kits = new KitChecker(program, world, system);
             kits.checkEntityKit();
@@ -222,7 +269,9 @@ client.requests.forEach(request -> request.mayRepeatMessages = true); }
     }
 
     private <T> List<T> readAll(Supplier<Source<T, ?>> source) {
-        return cluster.retry("A stream keeps failing", () -> source.get().runWith(Sink.<T>seq(), operator().process().system()));
+        return cluster.retry(
+                "A stream keeps failing",
+                () -> source.get().runWith(Sink.<T>seq(), operator().process().system()));
     }
 
     /** Stops the clients, resumes the entities, waits until nothing is left to do and the states stay the same, and returns these. */
@@ -231,14 +280,19 @@ client.requests.forEach(request -> request.mayRepeatMessages = true); }
         long endNanos = world.nowNanos() + 2 * EntityCluster.LIMIT.toNanos();
         Map<String, View> states = new TreeMap<>();
         while (true) {
-            Optional<String> pending = client.isIdle() ? pendingWork() : Optional.of("a command has no outcome: " + client.describePending());
-            for (String id : Stream.concat(client.entityIds.stream(), Stream.of(ProgramRequests.IDLE_ENTITY)).toList()) {
+            Optional<String> pending = client.isIdle()
+                    ? pendingWork()
+                    : Optional.of("a command has no outcome: " + client.describePending());
+            for (String id : Stream.concat(client.entityIds.stream(), Stream.of(ProgramRequests.IDLE_ENTITY))
+                    .toList()) {
                 View state = awaitReply(operator(), id, Kind.GET);
                 View before = states.put(id, state);
                 if (state.isPaused() || state.alarm() != 0 || before == null || before.sum() != state.sum()) {
                     pending = Optional.of(id + " is paused or keeps changing, or its timer has not fired: " + state);
                 }
-                if (state.isPaused()) { client.send(operator(), id, Kind.RESUME); }
+                if (state.isPaused()) {
+                    client.send(operator(), id, Kind.RESUME);
+                }
             }
             if (pending.isEmpty()) {
                 settledNanos = world.nowNanos();
@@ -272,7 +326,8 @@ client.requests.forEach(request -> request.mayRepeatMessages = true); }
         var messages = operator().operations().messages();
         boolean isFound = false;
         for (String group : cluster.commands().groups()) {
-            for (MessageStatus.Problem problem : cluster.retry("Messages cannot be listed", () -> messages.list(group, 100, TIMEOUT))
+            for (MessageStatus.Problem problem : cluster.retry(
+                            "Messages cannot be listed", () -> messages.list(group, 100, TIMEOUT))
                     .problems()) {
                 if (problem.kind() == MessageStatus.Kind.PARKED
                         && problem.error().endsWith("while the command was stashed")) {
@@ -284,10 +339,13 @@ client.requests.forEach(request -> request.mayRepeatMessages = true); }
         return isFound;
     }
 
+    @Override
+    public int requestCount() {
+        return client.requests.size();
+    }
 
     @Override
-    public int requestCount() { return client.requests.size(); }
-
-    @Override
-    public String toString() { return program.toString(); }
+    public String toString() {
+        return program.toString();
+    }
 }

@@ -39,7 +39,9 @@ public final class Release {
             """;
 
     /** Creates immutable states. It is public because another class loader implements it. */
-    public interface StateFactory { State create(List<Long> items, long sum, long alarm, Entry last); }
+    public interface StateFactory {
+        State create(List<Long> items, long sum, long alarm, Entry last);
+    }
 
     private final Program program;
     private final Set<Edit> edits;
@@ -51,15 +53,22 @@ public final class Release {
         this.program = program;
         this.edits = new TreeSet<>(edits);
         int declared = program.has(Feature.DECLARED_VERSIONS) ? 2 : 0;
-        this.loader = new ReleaseClassLoader(this, Map.of(
-                "Items", version(Edit.CLASS_TO_RECORD),
-                "Count", version(Edit.WIDEN_TO_LONG, Edit.WIDEN_TO_BOXED),
-                "Sum", version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION) + (has(Edit.FILL_FIELD) ? declared : 0),
-                "Alarm", version(Edit.REMOVE_JDK_FIELD),
-                "Last", version(Edit.RENAME_FIELD),
-                "Guard", version(Edit.BUG)));
+        this.loader = new ReleaseClassLoader(
+                this,
+                Map.of(
+                        "Items", version(Edit.CLASS_TO_RECORD),
+                        "Count", version(Edit.WIDEN_TO_LONG, Edit.WIDEN_TO_BOXED),
+                        "Sum",
+                                version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION)
+                                        + (has(Edit.FILL_FIELD) ? declared : 0),
+                        "Alarm", version(Edit.REMOVE_JDK_FIELD),
+                        "Last", version(Edit.RENAME_FIELD),
+                        "Guard", version(Edit.BUG)));
         try {
-            this.states = loader.loadClass(VersionedState.Factory.class.getName()).asSubclass(StateFactory.class).getConstructor().newInstance();
+            this.states = loader.loadClass(VersionedState.Factory.class.getName())
+                    .asSubclass(StateFactory.class)
+                    .getConstructor()
+                    .newInstance();
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("The state of release " + this + " cannot be loaded", e);
         }
@@ -70,15 +79,23 @@ public final class Release {
         return ((ReleaseClassLoader) system.dynamicAccess().classLoader().getParent()).release();
     }
 
-    boolean has(Edit edit) { return edits.contains(edit); }
+    boolean has(Edit edit) {
+        return edits.contains(edit);
+    }
 
-    Set<Edit> edits() { return new TreeSet<>(edits); }
+    Set<Edit> edits() {
+        return new TreeSet<>(edits);
+    }
 
     /** Returns 1, plus the number of {@code steps} that this release has. */
-    int version(Edit... steps) { return 1 + (int) Stream.of(steps).filter(this::has).count(); }
+    int version(Edit... steps) {
+        return 1 + (int) Stream.of(steps).filter(this::has).count();
+    }
 
     Command command(Action action, ActorRef<StatusReply<View>> replyTo) {
-        return has(Edit.CHANGE_COMMAND) ? new Values.Command2(null, action, replyTo) : new Values.Command1(action, replyTo);
+        return has(Edit.CHANGE_COMMAND)
+                ? new Values.Command2(null, action, replyTo)
+                : new Values.Command1(action, replyTo);
     }
 
     /** Like {@link #command}, but also fills the fields that this release has added. */
@@ -86,39 +103,73 @@ public final class Release {
         return has(Edit.USE_COMMAND_FIELD) ? new Values.Command2("new", action, replyTo) : command(action, replyTo);
     }
 
-    State state(List<Long> items, long sum, long alarm, Entry last) { return states.create(items, sum, alarm, last); }
+    State state(List<Long> items, long sum, long alarm, Entry last) {
+        return states.create(items, sum, alarm, last);
+    }
 
     /** Returns the same instance each time. */
-    State emptyState() { return emptyState; }
+    State emptyState() {
+        return emptyState;
+    }
 
     SimulationConfig config() {
         List<String> lines = new ArrayList<>(program.settings());
         lines.add(SETTINGS + SETTING + " = \"" + this + "\"");
-        lines.add(setting("pekko.actor.serialization-bindings", Values.Value.class, program.has(Feature.JACKSON) ? "jackson-json" : "uitto-kryo"));
+        lines.add(setting(
+                "pekko.actor.serialization-bindings",
+                Values.Value.class,
+                program.has(Feature.JACKSON) ? "jackson-json" : "uitto-kryo"));
         if (!program.has(Feature.JACKSON)) {
             lines.addAll(kryoIds());
         } else if (has(Edit.ADD_FIELD)) {
-            Class<?> migration = has(Edit.REMOVE_MIGRATION) ? StateMigration.Refusing.class : has(Edit.FILL_FIELD) ? StateMigration.class : StateMigration.Forward.class;
-            lines.add(setting("pekko.serialization.jackson.migrations", VersionedState.class, '"' + migration.getName() + '"'));
+            Class<?> migration = has(Edit.REMOVE_MIGRATION)
+                    ? StateMigration.Refusing.class
+                    : has(Edit.FILL_FIELD) ? StateMigration.class : StateMigration.Forward.class;
+            lines.add(setting(
+                    "pekko.serialization.jackson.migrations", VersionedState.class, '"' + migration.getName() + '"'));
         }
-        return SimulationConfig.of(ConfigFactory.parseString(String.join("\n", lines))).withClasses(loader);
+        return SimulationConfig.of(ConfigFactory.parseString(String.join("\n", lines)))
+                .withClasses(loader);
     }
 
     /** The command keeps its id, because its name changes. Only a class without an id declares the JDK classes of its fields. */
     private List<String> kryoIds() {
         boolean allowsNames = !program.has(Operation.UPGRADE);
-List<String> lines = new ArrayList<>();
-        lines.add(setting("uitto.kryo.registrations", has(Edit.CHANGE_COMMAND) ? Values.Command2.class : Values.Command1.class, FIRST_KRYO_ID));
+        List<String> lines = new ArrayList<>();
+        lines.add(setting(
+                "uitto.kryo.registrations",
+                has(Edit.CHANGE_COMMAND) ? Values.Command2.class : Values.Command1.class,
+                FIRST_KRYO_ID));
         Stream.concat(
-                Stream.of(VersionedState.class, Kind.class, Action.class, Change.class, Entry.class, View.class, Values.MutableState.class, Values.AdaptedChange.class, Values.AdaptedState.class),
-                Stream.of(VersionedState.class.getRecordComponents()).map(RecordComponent::getType))
-            .forEach(type -> lines.add(setting(has(Edit.REMOVE_IDS) || (type == VersionedState.Alarm1.class && allowsNames) ? "uitto.kryo.former-ids" : "uitto.kryo.registrations", type, FIRST_KRYO_ID + lines.size())));
-        if (!allowsNames) { lines.add(setting("uitto.kryo.registrations", Currency.class, FIRST_KRYO_ID - 1)); }
-return lines;
+                        Stream.of(
+                                VersionedState.class,
+                                Kind.class,
+                                Action.class,
+                                Change.class,
+                                Entry.class,
+                                View.class,
+                                Values.MutableState.class,
+                                Values.AdaptedChange.class,
+                                Values.AdaptedState.class),
+                        Stream.of(VersionedState.class.getRecordComponents()).map(RecordComponent::getType))
+                .forEach(type -> lines.add(setting(
+                        has(Edit.REMOVE_IDS) || (type == VersionedState.Alarm1.class && allowsNames)
+                                ? "uitto.kryo.former-ids"
+                                : "uitto.kryo.registrations",
+                        type,
+                        FIRST_KRYO_ID + lines.size())));
+        if (!allowsNames) {
+            lines.add(setting("uitto.kryo.registrations", Currency.class, FIRST_KRYO_ID - 1));
+        }
+        return lines;
     }
 
-    private static String setting(String path, Class<?> type, Object value) { return path + ".\"" + type.getName() + "\" = " + value; }
+    private static String setting(String path, Class<?> type, Object value) {
+        return path + ".\"" + type.getName() + "\" = " + value;
+    }
 
     @Override
-    public String toString() { return edits.toString(); }
+    public String toString() {
+        return edits.toString();
+    }
 }

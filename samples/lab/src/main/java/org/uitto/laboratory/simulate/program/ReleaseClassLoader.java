@@ -24,14 +24,20 @@ final class ReleaseClassLoader extends ClassLoader {
         this.versions = versions;
     }
 
-    Release release() { return release; }
+    Release release() {
+        return release;
+    }
 
-@Override
+    @Override
     protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         Class<?> known = name.startsWith(STATE) ? findLoadedClass(name) : super.loadClass(name, resolve);
-        if (known != null) { return known; }
+        if (known != null) {
+            return known;
+        }
         try (InputStream file = getParent().getResourceAsStream(swap(name).replace('.', '/') + ".class")) {
-            if (file == null) { throw new ClassNotFoundException(name); }
+            if (file == null) {
+                throw new ClassNotFoundException(name);
+            }
             String content = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
             byte[] code = (PART.matcher(name).find() ? swap(content) : content).getBytes(StandardCharsets.ISO_8859_1);
             return defineClass(name, code, 0, code.length, VersionedState.class.getProtectionDomain());
@@ -52,6 +58,9 @@ final class ReleaseClassLoader extends ClassLoader {
     @Override
     public @Nullable InputStream getResourceAsStream(String name) {
         InputStream file = super.getResourceAsStream(name);
-        return file != null && name.startsWith(STATE.replace('.', '/')) ? new SequenceInputStream(file, new ByteArrayInputStream(release.toString().getBytes(StandardCharsets.UTF_8))) : file;
+        return file != null && name.startsWith(STATE.replace('.', '/'))
+                ? new SequenceInputStream(
+                        file, new ByteArrayInputStream(release.toString().getBytes(StandardCharsets.UTF_8)))
+                : file;
     }
 }

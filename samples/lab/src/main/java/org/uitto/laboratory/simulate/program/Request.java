@@ -16,7 +16,7 @@ final class Request {
     final long sentNanos;
 
     /** The process that sent it first; empty for an imported event. */
-final String sender;
+    final String sender;
 
     /** The outcomes of its attempts. Only a request with an idempotency key has several. */
     final List<StatusReply<View>> replies = new ArrayList<>();
@@ -36,16 +36,14 @@ final String sender;
     boolean isAbandoned;
 
     /** Whether a restore or a recovery may have undone it. */
-boolean mayBeUndone;
-/** Whether a recovery may have undone only one side of its messages. */
-boolean mayLoseMessages;
-/** Whether its messages may have been handled in several histories. */
-boolean mayRepeatMessages;
+    boolean mayBeUndone;
+    /** Whether a recovery may have undone only one side of its messages. */
+    boolean mayLoseMessages;
+    /** Whether its messages may have been handled in several histories. */
+    boolean mayRepeatMessages;
 
     /** The time of the first reply. */
     long repliedNanos = Long.MAX_VALUE;
-
-    
 
     Request(String entityId, Action action, long sentNanos, String sender) {
         this.entityId = entityId;

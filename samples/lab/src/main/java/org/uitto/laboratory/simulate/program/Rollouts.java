@@ -41,7 +41,10 @@ final class Rollouts {
     private Optional<NodeId> refusedCanary = Optional.empty();
 
     Rollouts(Program program, EntityCluster cluster, SeededRandom random) {
-        this.program = program; this.cluster = cluster; this.commands = cluster.commands(); this.random = random;
+        this.program = program;
+        this.cluster = cluster;
+        this.commands = cluster.commands();
+        this.random = random;
         systems.put(current(), cluster.system());
     }
 
@@ -53,27 +56,45 @@ final class Rollouts {
     }
 
     private static List<Edit> possibleEdits(Program program, Set<Edit> present) {
-        return Stream.of(Edit.values()).filter(edit -> edit.suits(program) && !present.contains(edit) && edit.prerequisite().stream().allMatch(present::contains)).toList();
+        return Stream.of(Edit.values())
+                .filter(edit -> edit.suits(program)
+                        && !present.contains(edit)
+                        && edit.prerequisite().stream().allMatch(present::contains))
+                .toList();
     }
 
-    private Set<Edit> current() { return Release.of(cluster.systemOf(SimulatedCluster.OPERATOR).system()).edits(); }
+    private Set<Edit> current() {
+        return Release.of(cluster.systemOf(SimulatedCluster.OPERATOR).system()).edits();
+    }
 
     /** Returns false for a node to which a load balancer sends no requests. */
-    boolean mayServe(EntityProcess process) { return !refusedCanary.equals(Optional.of(process.process().id())); }
+    boolean mayServe(EntityProcess process) {
+        return !refusedCanary.equals(Optional.of(process.process().id()));
+    }
 
     /** Returns whether a release may run on states in which a later one has filled or removed a field. The model checks neither field. */
-boolean mayHaveOtherFields() {
-return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD).anyMatch(edit -> systems.keySet().stream().map(edits -> edits.contains(edit)).distinct().count() > 1);
-}
+    boolean mayHaveOtherFields() {
+        return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD)
+                .anyMatch(edit -> systems.keySet().stream()
+                                .map(edits -> edits.contains(edit))
+                                .distinct()
+                                .count()
+                        > 1);
+    }
 
-/** Deploys a release with a few edits, and may roll it back. A faulty one may come first. */
+    /** Deploys a release with a few edits, and may roll it back. A faulty one may come first. */
     void deployNext() {
         if (random.chance(0.8)) { // Otherwise the next release probably computes all states from the log.
             forEachReplica(this::requestSnapshot);
             cluster.world().runFor(Duration.ofMillis(500));
         }
         // A canary that reaches no peer is ready, and a sole member has none.
-        if (!cluster.setup().hasFaults() && cluster.setup().members().size() > 1 && !program.has(Operation.UPGRADE) && random.chance(0.4)) { deployFaulty(); }
+        if (!cluster.setup().hasFaults()
+                && cluster.setup().members().size() > 1
+                && !program.has(Operation.UPGRADE)
+                && random.chance(0.4)) {
+            deployFaulty();
+        }
         Set<Edit> before = current();
         Set<Edit> next = current();
         double othersChance = random.chance(0.5) ? 0 : 0.5; // One edit can mask the bugs of another.
@@ -93,9 +114,11 @@ return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD).anyMatch(edit -> system
             commands.forgetBackups();
         }
         List<NodeId> machines = new ArrayList<>();
-        Stream.concat(cluster.nodes().stream(), Stream.of(SimulatedCluster.OPERATOR)).forEach(machine -> machines.add(random.below(machines.size() + 1), machine));
+        Stream.concat(cluster.nodes().stream(), Stream.of(SimulatedCluster.OPERATOR))
+                .forEach(machine -> machines.add(random.below(machines.size() + 1), machine));
         boolean isCanary = random.chance(0.2);
-        List<NodeId> updated = isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
+        List<NodeId> updated =
+                isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
         deploy(next, updated);
         if (isCanary || random.chance(0.2)) {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
@@ -109,13 +132,17 @@ return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD).anyMatch(edit -> system
     /** Starts a canary that cannot read the idle entity, because of a bug or because its migration was skipped. It must not become ready. */
     private void deployFaulty() {
         cluster.awaitOperations();
-        String group = GroupLayout.nameOf(Cart.KEY, commands.layout().ownerOf(Cart.KEY.sliceOf(ProgramRequests.IDLE_ENTITY)));
+        String group =
+                GroupLayout.nameOf(Cart.KEY, commands.layout().ownerOf(Cart.KEY.sliceOf(ProgramRequests.IDLE_ENTITY)));
         commands.awaitMembers(group);
         NodeId canary = Draws.any(random, membersOf(group));
-        boolean maySkip = systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.FILL_FIELD)) && (program.has(Feature.DECLARED_VERSIONS) || program.has(Feature.JACKSON));
+        boolean maySkip = systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.FILL_FIELD))
+                && (program.has(Feature.DECLARED_VERSIONS) || program.has(Feature.JACKSON));
         boolean skips = maySkip && random.chance(0.6);
         cluster.count(skips ? "RELEASE: SKIPPED MIGRATION" : "RELEASE: " + Edit.BUG);
-        if (skips) { cluster.retry("No snapshot was taken", () -> requestSnapshot(group, canary)); }
+        if (skips) {
+            cluster.retry("No snapshot was taken", () -> requestSnapshot(group, canary));
+        }
         Set<Edit> faulty = current();
         faulty.addAll(skips ? MIGRATION : List.of(Edit.BUG));
         refusedCanary = Optional.of(canary);
@@ -123,7 +150,11 @@ return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD).anyMatch(edit -> system
         for (int probe = 1; probe <= 8; probe++) {
             cluster.clients().burstSoon(1);
             cluster.world().runFor(Duration.ofMillis(100L * probe));
-            cluster.require(!commands.reasonsNotReady(canary).isEmpty(), "A release that cannot read an entity is ready", canary, faulty);
+            cluster.require(
+                    !commands.reasonsNotReady(canary).isEmpty(),
+                    "A release that cannot read an entity is ready",
+                    canary,
+                    faulty);
         }
         deploy(current(), List.of(canary));
         refusedCanary = Optional.empty();
@@ -141,14 +172,19 @@ return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD).anyMatch(edit -> system
             } else {
                 restart(machine, release);
                 cluster.world().runFor(Duration.ofMillis(random.between(100, 600)));
-                cluster.await("A node with a correct release did not become ready",
-                        () -> commands.reasonsNotReady(machine).isEmpty() || commands.groups().stream().noneMatch(group -> membersOf(group).contains(machine)),
+                cluster.await(
+                        "A node with a correct release did not become ready",
+                        () -> commands.reasonsNotReady(machine).isEmpty()
+                                || commands.groups().stream()
+                                        .noneMatch(group -> membersOf(group).contains(machine)),
                         () -> machine + " with " + release + ": " + commands.reasonsNotReady(machine));
             }
         }
     }
 
-    private SimulatedSystem systemOf(Set<Edit> release) { return systems.computeIfAbsent(release, edits -> cluster.world().boot(new Release(program, edits).config())); }
+    private SimulatedSystem systemOf(Set<Edit> release) {
+        return systems.computeIfAbsent(release, edits -> cluster.world().boot(new Release(program, edits).config()));
+    }
 
     private void restart(NodeId machine, Set<Edit> release) {
         cluster.world().trace().add(machine + " gets " + release);
@@ -156,24 +192,41 @@ return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD).anyMatch(edit -> system
         cluster.restart(machine);
     }
 
-    private List<NodeId> membersOf(String group) { return List.copyOf(commands.configurationOf(group).members().keySet()); }
+    private List<NodeId> membersOf(String group) {
+        return List.copyOf(commands.configurationOf(group).members().keySet());
+    }
 
-    private void forEachReplica(BiConsumer<String, NodeId> action) { commands.groups().forEach(group -> membersOf(group).forEach(node -> action.accept(group, node))); }
+    private void forEachReplica(BiConsumer<String, NodeId> action) {
+        commands.groups().forEach(group -> membersOf(group).forEach(node -> action.accept(group, node)));
+    }
 
     private CompletionStage<?> requestSnapshot(String group, NodeId node) {
-        return commands.operations().takeSnapshot(group, SimulatedCluster.addressOf(node), TIMEOUT).thenAccept(outcome -> {
-            if (outcome.result() != SnapshotOutcome.Result.TAKEN && outcome.result() != SnapshotOutcome.Result.NOTHING_NEW) { throw new IllegalStateException(outcome.toString()); }
-        });
+        return commands.operations()
+                .takeSnapshot(group, SimulatedCluster.addressOf(node), TIMEOUT)
+                .thenAccept(outcome -> {
+                    if (outcome.result() != SnapshotOutcome.Result.TAKEN
+                            && outcome.result() != SnapshotOutcome.Result.NOTHING_NEW) {
+                        throw new IllegalStateException(outcome.toString());
+                    }
+                });
     }
 
     /** Waits until the status shows no old state, as the manual requires before a migration is removed. An idle group needs a leadership transfer for its snapshot. */
     private void awaitMigration(String group, NodeId node) {
-        Supplier<Optional<OldVersions>> status = () -> commands.status(node, group).map(ReplicaStatus::oldVersions);
-        cluster.await("Old versions of a state are not converted", () -> {
-            boolean isDone = status.get().filter(Rollouts::hasNoOldState).isPresent() || !membersOf(group).contains(node);
-            if (!isDone && random.chance(0.3)) { cluster.faults().handOver(); }
-            return isDone;
-        }, () -> group + " on " + node + ": " + status.get());
+        Supplier<Optional<OldVersions>> status =
+                () -> commands.status(node, group).map(ReplicaStatus::oldVersions);
+        cluster.await(
+                "Old versions of a state are not converted",
+                () -> {
+                    boolean isDone =
+                            status.get().filter(Rollouts::hasNoOldState).isPresent()
+                                    || !membersOf(group).contains(node);
+                    if (!isDone && random.chance(0.3)) {
+                        cluster.faults().handOver();
+                    }
+                    return isDone;
+                },
+                () -> group + " on " + node + ": " + status.get());
     }
 
     private static boolean hasNoOldState(OldVersions versions) {
@@ -181,5 +234,4 @@ return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD).anyMatch(edit -> system
                 && versions.found().stream()
                         .noneMatch(use -> use.place() == Place.SNAPSHOT || use.place() == Place.DISK_STORE);
     }
-
 }

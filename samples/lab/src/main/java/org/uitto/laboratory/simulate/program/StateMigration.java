@@ -7,7 +7,9 @@ import org.apache.pekko.serialization.jackson.JacksonMigration;
 /** The Jackson migration of {@link Edit#FILL_FIELD}. */
 class StateMigration extends JacksonMigration {
     @Override
-    public int currentVersion() { return 2; }
+    public int currentVersion() {
+        return 2;
+    }
 
     @Override
     public JsonNode transform(int fromVersion, JsonNode json) {
@@ -19,15 +21,21 @@ class StateMigration extends JacksonMigration {
     /** The release before it, which reads the next version. */
     static final class Forward extends StateMigration {
         @Override
-        public int currentVersion() { return 1; }
+        public int currentVersion() {
+            return 1;
+        }
 
         @Override
-        public int supportedForwardVersion() { return 2; }
+        public int supportedForwardVersion() {
+            return 2;
+        }
     }
 
     /** The release after it. */
     static final class Refusing extends StateMigration {
         @Override
-        public JsonNode transform(int fromVersion, JsonNode json) { throw new IllegalArgumentException("The migration of version " + fromVersion + " was removed"); }
+        public JsonNode transform(int fromVersion, JsonNode json) {
+            throw new IllegalArgumentException("The migration of version " + fromVersion + " was removed");
+        }
     }
 }

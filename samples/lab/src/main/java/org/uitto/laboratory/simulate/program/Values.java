@@ -105,9 +105,6 @@ public final class Values {
         Entry last();
     }
 
-
-
-
     /** The same class in all releases. */
     static final class MutableState implements State {
         private List<Long> items = new ArrayList<>();

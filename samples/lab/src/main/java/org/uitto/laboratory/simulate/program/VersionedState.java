@@ -14,105 +14,206 @@ import org.uitto.replicated.Immutable;
  * The immutable state of a {@link Cart}. Each part has several versions, and {@link ReleaseClassLoader} loads the release's version under the name of
  * the first. All versions of a part therefore have the methods that this class calls. Each part holds a value that the reference model checks.
  */
-public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadline, Last1 cause, Guard1 guard) implements State {
+public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadline, Last1 cause, Guard1 guard)
+        implements State {
     /** Creates the states of one release. */
     public static final class Factory implements Release.StateFactory {
         @Override
         public State create(List<Long> items, long sum, long alarm, Entry last) {
-            return new VersionedState(Items1.of(List.copyOf(items)), Count1.of(items.size()), Sum1.of(sum), Alarm1.of(alarm), Last1.of(last), Guard1.of(last.id()));
+            return new VersionedState(
+                    Items1.of(List.copyOf(items)),
+                    Count1.of(items.size()),
+                    Sum1.of(sum),
+                    Alarm1.of(alarm),
+                    Last1.of(last),
+                    Guard1.of(last.id()));
         }
     }
 
     @Override
-    public List<Long> items() { return List.copyOf(list.items().subList(0, count.value())); }
+    public List<Long> items() {
+        return List.copyOf(list.items().subList(0, count.value()));
+    }
 
     @Override
-    public long sum() { return total.value(); }
+    public long sum() {
+        return total.value();
+    }
 
     @Override
-    public long alarm() { return deadline.millis(); }
+    public long alarm() {
+        return deadline.millis();
+    }
 
     @Override
-    public Entry last() { return cause.value(); }
+    public Entry last() {
+        return cause.value();
+    }
 
     @Immutable
     static final class Items1 {
         private List<Long> items = List.of();
 
-        static Items1 of(List<Long> items) { Items1 created = new Items1(); created.items = items; return created; }
+        static Items1 of(List<Long> items) {
+            Items1 created = new Items1();
+            created.items = items;
+            return created;
+        }
 
-        List<Long> items() { return items; }
+        List<Long> items() {
+            return items;
+        }
     }
 
     /** The class has become a record. */
     record Items2(List<Long> items) {
-        Items2 { items = List.copyOf(items); }
+        Items2 {
+            items = List.copyOf(items);
+        }
 
-        static Items2 of(List<Long> items) { return new Items2(items); }
+        static Items2 of(List<Long> items) {
+            return new Items2(items);
+        }
     }
 
     /** A part with a number, whose type depends on the version. */
-    record Count1(int size) { static Count1 of(int size) { return new Count1(size); }
+    record Count1(int size) {
+        static Count1 of(int size) {
+            return new Count1(size);
+        }
 
-    int value() { return size; } }
+        int value() {
+            return size;
+        }
+    }
 
-    record Count2(long size) { static Count2 of(int size) { return new Count2(size); }
+    record Count2(long size) {
+        static Count2 of(int size) {
+            return new Count2(size);
+        }
 
-    int value() { return (int) size; } }
+        int value() {
+            return (int) size;
+        }
+    }
 
-    record Count3(Long size) { static Count3 of(int size) { return new Count3((long) size); }
+    record Count3(Long size) {
+        static Count3 of(int size) {
+            return new Count3((long) size);
+        }
 
-    int value() { return size.intValue(); } }
+        int value() {
+            return size.intValue();
+        }
+    }
 
-    record Sum1(long value) { static Sum1 of(long value) { return new Sum1(value); } }
+    record Sum1(long value) {
+        static Sum1 of(long value) {
+            return new Sum1(value);
+        }
+    }
 
     /** Adds a field, and does not use it. */
-    record Sum2(long value, long negated) { static Sum2 of(long value) { return new Sum2(value, 0); } }
+    record Sum2(long value, long negated) {
+        static Sum2 of(long value) {
+            return new Sum2(value, 0);
+        }
+    }
 
     /** Fills the new field without a declaration, and keeps the old one up to date. */
     record Sum3(long value, long negated) {
-        Sum3 { negated = negated == 0 ? -value : negated; value = -negated; }
+        Sum3 {
+            negated = negated == 0 ? -value : negated;
+            value = -negated;
+        }
 
-        static Sum3 of(long value) { return new Sum3(value, 0); }
+        static Sum3 of(long value) {
+            return new Sum3(value, 0);
+        }
     }
 
     @Removed("value")
-    record Sum4(long negated) { static Sum4 of(long value) { return new Sum4(-value); }
+    record Sum4(long negated) {
+        static Sum4 of(long value) {
+            return new Sum4(-value);
+        }
 
-    long value() { return -negated; } }
+        long value() {
+            return -negated;
+        }
+    }
 
     /** Like {@link Sum3}, with a declaration. */
     @SchemaVersion(2)
     record Sum5(long value, long negated) {
-        Sum5 { negated = negated == 0 ? -value : negated; value = -negated; }
+        Sum5 {
+            negated = negated == 0 ? -value : negated;
+            value = -negated;
+        }
 
-        static Sum5 of(long value) { return new Sum5(value, 0); }
+        static Sum5 of(long value) {
+            return new Sum5(value, 0);
+        }
     }
 
     @SchemaVersion(value = 2, oldestReadable = 2)
     @Removed("value")
-    record Sum6(long negated) { static Sum6 of(long value) { return new Sum6(-value); }
+    record Sum6(long negated) {
+        static Sum6 of(long value) {
+            return new Sum6(-value);
+        }
 
-    long value() { return -negated; } }
+        long value() {
+            return -negated;
+        }
+    }
 
     /** Has the application's only field of a JDK value class, which no handler reads. */
-    record Alarm1(@Nullable Currency currency, long millis) { static Alarm1 of(long millis) { return new Alarm1(Currency.getInstance("EUR"), millis); } }
+    record Alarm1(@Nullable Currency currency, long millis) {
+        static Alarm1 of(long millis) {
+            return new Alarm1(Currency.getInstance("EUR"), millis);
+        }
+    }
 
     @Removed("currency")
-    record Alarm2(long millis) { static Alarm2 of(long millis) { return new Alarm2(millis); } }
+    record Alarm2(long millis) {
+        static Alarm2 of(long millis) {
+            return new Alarm2(millis);
+        }
+    }
 
-    record Last1(Entry value) { static Last1 of(Entry value) { return new Last1(value); } }
+    record Last1(Entry value) {
+        static Last1 of(Entry value) {
+            return new Last1(value);
+        }
+    }
 
-    record Last2(@Formerly("value") Entry entry) { static Last2 of(Entry value) { return new Last2(value); }
+    record Last2(@Formerly("value") Entry entry) {
+        static Last2 of(Entry value) {
+            return new Last2(value);
+        }
 
-    Entry value() { return entry; } }
+        Entry value() {
+            return entry;
+        }
+    }
 
-    record Guard1(long id) { static Guard1 of(long id) { return new Guard1(id); } }
+    record Guard1(long id) {
+        static Guard1 of(long id) {
+            return new Guard1(id);
+        }
+    }
 
     /** A faulty version, which rejects the state after the first command of the run: that of the idle entity. */
     record Guard2(long id) {
-        Guard2 { if (id == 1) { throw new IllegalArgumentException("This release fails on purpose"); } }
+        Guard2 {
+            if (id == 1) {
+                throw new IllegalArgumentException("This release fails on purpose");
+            }
+        }
 
-        static Guard2 of(long id) { return new Guard2(id); }
+        static Guard2 of(long id) {
+            return new Guard2(id);
+        }
     }
 }

@@ -35,7 +35,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 /** Queries the views during a run, from the client and the nodes, and compares each answer with the states of the {@link ReferenceModel}. */
 final class ViewChecker {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    
+
     private static final long ANY_BUCKET = -1;
 
     private static final Comparator<Row> ORDER =
@@ -71,25 +71,22 @@ final class ViewChecker {
     /** The rows of all pages, and the count that was requested after them. */
     private record Result(List<Row> rows, long count) {}
 
-    
     private record Answer(Query query, String sender, long sentNanos, long endedNanos, Result result) {}
 
     private final Program program;
     private final EntityCluster cluster;
-    
+
     private final World world;
     private final SeededRandom random;
     private final List<Answer> answers = new ArrayList<>();
-    
 
     ViewChecker(Program program, EntityCluster cluster) {
         this.program = program;
         this.cluster = cluster;
-        
+
         this.world = cluster.world();
         this.random = world.random("views");
     }
-
 
     private Query generate(CartView view, Level level) {
         long bucket = random.chance(0.5) ? ANY_BUCKET : random.below(3);
@@ -99,8 +96,12 @@ final class ViewChecker {
     }
 
     /** Sends a random query. */
-void send(EntityProcess process) {
-Query query = generate(Draws.any(random, CartView.of(program, Release.of(process.process().system()))), Program.anyOf(random, Level.values()));
+    void send(EntityProcess process) {
+        Query query = generate(
+                Draws.any(
+                        random,
+                        CartView.of(program, Release.of(process.process().system()))),
+                Program.anyOf(random, Level.values()));
         long sentNanos = world.nowNanos();
         String sender = process.process().toString();
         run(process, query).whenComplete((result, thrown) -> {
@@ -118,8 +119,10 @@ Query query = generate(Draws.any(random, CartView.of(program, Release.of(process
             return unavailable.isBuilding()
                     || (mayLackView && !String.valueOf(failure.getMessage()).contains("is disabled"));
         }
-        if (!cluster.checksLogs() && String.valueOf(failure.getMessage()).contains("take a new token")) { return true; }
-return !cluster.isFailureFree()
+        if (!cluster.checksLogs() && String.valueOf(failure.getMessage()).contains("take a new token")) {
+            return true;
+        }
+        return !cluster.isFailureFree()
                 && (failure instanceof TimeoutException
                         || (failure instanceof ReplicationException
                                 && !(failure instanceof ReplicationException.Rejected)));
@@ -169,7 +172,7 @@ return !cluster.isFailureFree()
 
     /** Requires that each view has exactly the rows of the final states, and that no node reports a changed function. */
     void checkFinalStates(Map<String, View> states) {
-EntityProcess operator = cluster.commands().process();
+        EntityProcess operator = cluster.commands().process();
         for (CartView view : CartView.of(program, Release.of(operator.process().system()))) {
             for (Query query : List.of(
                     new Query(view, ANY_BUCKET, 0, false, 2, Level.LINEARIZABLE), generate(view, Level.LEASE))) {
@@ -182,14 +185,18 @@ EntityProcess operator = cluster.commands().process();
             }
         }
         String group = cluster.commands().groups().get(0);
-for (NodeId node : cluster.commands().configurationOf(group).members().keySet()) {
-var views = cluster.retry("A member has no status", () -> operator.operations().status(group, SimulatedCluster.addressOf(node), TIMEOUT)).views();
+        for (NodeId node : cluster.commands().configurationOf(group).members().keySet()) {
+            var views = cluster.retry(
+                            "A member has no status",
+                            () -> operator.operations().status(group, SimulatedCluster.addressOf(node), TIMEOUT))
+                    .views();
             require(views.stream().allMatch(view -> view.problem().isEmpty()), "A view has a problem", node, views);
         }
     }
 
     /** Requires that each entity's part of each answer is that of a state which the entity had during the query. */
-    void checkAnswers(HistoryChecker history, Map<String, Long> erasures, long validFromNanos, Iterable<String> entityIds) {
+    void checkAnswers(
+            HistoryChecker history, Map<String, Long> erasures, long validFromNanos, Iterable<String> entityIds) {
         boolean mayHaveNone = !program.has(Feature.VIEWS) || !cluster.isFailureFree() || program.has(Operation.UPGRADE);
         require(mayHaveNone || !answers.isEmpty(), "No query was answered");
         for (Answer answer : answers) {
@@ -218,7 +225,7 @@ var views = cluster.retry("A member has no status", () -> operator.operations().
             }
             require(answer.result.count >= minCount && answer.result.count <= maxCount, "A count is wrong", answer);
         }
-answers.clear();
+        answers.clear();
     }
 
     /** A token covers the replies to its own process. */

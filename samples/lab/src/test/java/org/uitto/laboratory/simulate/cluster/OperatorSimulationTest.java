@@ -23,9 +23,7 @@ class OperatorSimulationTest {
     private static Set<String> run(long firstSeed, long lastSeed) {
         Set<String> performed = new TreeSet<>();
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            performed.addAll(ClusterPreset.OPERATORS.run(seed)
-                    .faults()
-                    .keySet());
+            performed.addAll(ClusterPreset.OPERATORS.run(seed).faults().keySet());
         }
         performed.retainAll(allActions());
         return performed;
@@ -38,30 +36,40 @@ class OperatorSimulationTest {
                 .collect(Collectors.toSet());
     }
 
-@Tag("thorough")
-@ParameterizedTest
-@EnumSource(names = "OLD_NODES_RETURN", mode = EnumSource.Mode.EXCLUDE)
-void keepsTheInvariantsAfter(OperatorAction action) {
-assertTrue(LongStream.rangeClosed(1, 10).anyMatch(attempt -> performs(100L * action.name().length() + attempt, action)));
-}
+    @Tag("thorough")
+    @ParameterizedTest
+    @EnumSource(names = "OLD_NODES_RETURN", mode = EnumSource.Mode.EXCLUDE)
+    void keepsTheInvariantsAfter(OperatorAction action) {
+        assertTrue(LongStream.rangeClosed(1, 10)
+                .anyMatch(attempt -> performs(100L * action.name().length() + attempt, action)));
+    }
 
-/** A seed skips an action that needs another number of members. */
-private static boolean performs(long seed, OperatorAction action) {
-return ClusterPreset.OPERATORS.run(seed, List.of(), 1, operator -> operator.perform(action)).faults().containsKey(action.name());
-}
+    /** A seed skips an action that needs another number of members. */
+    private static boolean performs(long seed, OperatorAction action) {
+        return ClusterPreset.OPERATORS
+                .run(seed, List.of(), 1, operator -> operator.perform(action))
+                .faults()
+                .containsKey(action.name());
+    }
 
-@Tag("long")
-@Test
-void automaticRepairRegainsFullReplicationInManySeeds() {
-assertTrue(LongStream.rangeClosed(1, 100).filter(seed -> performs(seed, OperatorAction.AUTOMATIC_REPAIR)).count() > 50);
-}
+    @Tag("long")
+    @Test
+    void automaticRepairRegainsFullReplicationInManySeeds() {
+        assertTrue(LongStream.rangeClosed(1, 100)
+                        .filter(seed -> performs(seed, OperatorAction.AUTOMATIC_REPAIR))
+                        .count()
+                > 50);
+    }
 
     @Tag("thorough")
     @Test
     void aGrownClusterIsSplitErasedAndRecovered() {
-        ClusterPreset.OPERATORS.run(1, List.of(), 1, operator -> operator.mix(List.of(Step.BALANCE, Step.ERASE, Step.LEARNER, Step.SPLIT, Step.RECOVER)));
+        ClusterPreset.OPERATORS.run(
+                1,
+                List.of(),
+                1,
+                operator -> operator.mix(List.of(Step.BALANCE, Step.ERASE, Step.LEARNER, Step.SPLIT, Step.RECOVER)));
     }
-
 
     @Tag("long")
     @Test
@@ -69,7 +77,11 @@ assertTrue(LongStream.rangeClosed(1, 100).filter(seed -> performs(seed, Operator
         assertEquals(allActions(), run(1, 100));
     }
 
-@Tag("thorough")
-@Test
-void aSeedRunsTheSameEachTime() { assertEquals(ClusterPreset.OPERATORS.run(1).traceHash(), ClusterPreset.OPERATORS.run(1).traceHash()); }
+    @Tag("thorough")
+    @Test
+    void aSeedRunsTheSameEachTime() {
+        assertEquals(
+                ClusterPreset.OPERATORS.run(1).traceHash(),
+                ClusterPreset.OPERATORS.run(1).traceHash());
+    }
 }

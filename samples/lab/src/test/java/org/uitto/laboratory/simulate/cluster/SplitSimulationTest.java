@@ -20,9 +20,7 @@ class SplitSimulationTest {
     private static Set<String> run(long firstSeed, long lastSeed) {
         Set<String> seen = new TreeSet<>();
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            seen.addAll(ClusterPreset.SPLITS.run(seed)
-                    .faults()
-                    .keySet());
+            seen.addAll(ClusterPreset.SPLITS.run(seed).faults().keySet());
         }
         return seen;
     }
@@ -38,7 +36,6 @@ class SplitSimulationTest {
         assertTrue(rebuiltCount(1, 4) > 0);
     }
 
-
     @Tag("long")
     @Test
     void rebuildsChangeNoStateInMoreSeeds() {
@@ -47,7 +44,12 @@ class SplitSimulationTest {
 
     private static long rebuiltCount(long firstSeed, long lastSeed) {
         return LongStream.rangeClosed(firstSeed, lastSeed)
-                .map(seed -> ClusterPreset.SPLITS.run(seed, List.of(Operation.REBUILD, Operation.SPLIT, Operation.ERASE, Operation.REBUILD), 0, operator -> {})
+                .map(seed -> ClusterPreset.SPLITS
+                        .run(
+                                seed,
+                                List.of(Operation.REBUILD, Operation.SPLIT, Operation.ERASE, Operation.REBUILD),
+                                0,
+                                operator -> {})
                         .faults()
                         .getOrDefault("OUTCOME: REBUILT", 0))
                 .sum();

@@ -46,18 +46,28 @@ class ProgramSimulationTest {
     @Tag("thorough")
     @Test
     void aSeedRunsTheSameEachTime() {
-        for (ClusterPreset preset : List.of(ClusterPreset.PROGRAMS, ClusterPreset.RELEASES)) { assertEquals(preset.run(1).traceHash(), preset.run(1).traceHash()); }
+        for (ClusterPreset preset : List.of(ClusterPreset.PROGRAMS, ClusterPreset.RELEASES)) {
+            assertEquals(preset.run(1).traceHash(), preset.run(1).traceHash());
+        }
     }
 
     @Tag("thorough")
-@ParameterizedTest
-@EnumSource(names = {"RESTORE", "RECOVER", "MOVE", "LOST_DISK", "AUTOMATIC_REPAIR"})
-void aProgramMatchesTheModelAfter(OperatorAction action) {
-// A seed skips an action that needs another number of members.
-assertTrue(LongStream.range(0, 5).anyMatch(attempt -> ClusterPreset.PROGRAMS.run(100L * action.name().length() + attempt + 1, List.of(Operation.BACKUP), 1, operator -> operator.perform(action)).faults().containsKey(action.name())));
-}
+    @ParameterizedTest
+    @EnumSource(names = {"RESTORE", "RECOVER", "MOVE", "LOST_DISK", "AUTOMATIC_REPAIR"})
+    void aProgramMatchesTheModelAfter(OperatorAction action) {
+        // A seed skips an action that needs another number of members.
+        assertTrue(LongStream.range(0, 5)
+                .anyMatch(attempt -> ClusterPreset.PROGRAMS
+                        .run(
+                                100L * action.name().length() + attempt + 1,
+                                List.of(Operation.BACKUP),
+                                1,
+                                operator -> operator.perform(action))
+                        .faults()
+                        .containsKey(action.name())));
+    }
 
-@Tag("long")
+    @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {
         Set<String> choices = run(THOROUGH_SEEDS + 1, Long.getLong("uitto.simulation.program-seeds", 200));
@@ -69,20 +79,27 @@ assertTrue(LongStream.range(0, 5).anyMatch(attempt -> ClusterPreset.PROGRAMS.run
                 .forEach(operation -> assertTrue(choices.contains("OPERATION: " + operation), operation::toString));
     }
 
-private static Set<String> runReleases(long firstSeed, long lastSeed) {
-return LongStream.rangeClosed(firstSeed, lastSeed).mapToObj(ClusterPreset.RELEASES::run).flatMap(report -> report.faults().keySet().stream()).collect(Collectors.toSet());
-}
+    private static Set<String> runReleases(long firstSeed, long lastSeed) {
+        return LongStream.rangeClosed(firstSeed, lastSeed)
+                .mapToObj(ClusterPreset.RELEASES::run)
+                .flatMap(report -> report.faults().keySet().stream())
+                .collect(Collectors.toSet());
+    }
 
-@Tag("thorough")
-@Test
-void valuesSurviveSequencesOfReleases() { assertTrue(runReleases(2, 7).containsAll(Set.of("RELEASE: FILL_FIELD", "PROGRAM: JACKSON"))); }
+    @Tag("thorough")
+    @Test
+    void valuesSurviveSequencesOfReleases() {
+        assertTrue(runReleases(2, 7).containsAll(Set.of("RELEASE: FILL_FIELD", "PROGRAM: JACKSON")));
+    }
 
-@Tag("long")
-@Test
-void aSearchDeploysEveryKindOfRelease() {
-Set<String> choices = runReleases(8, Long.getLong("uitto.simulation.release-seeds", 150));
+    @Tag("long")
+    @Test
+    void aSearchDeploysEveryKindOfRelease() {
+        Set<String> choices = runReleases(8, Long.getLong("uitto.simulation.release-seeds", 150));
 
-Stream.concat(Stream.of(Edit.values()).map(Edit::name), Stream.of("ROLLED BACK", "CANARY ROLLED BACK", "SKIPPED", "SKIPPED MIGRATION"))
-.forEach(kind -> assertTrue(choices.contains("RELEASE: " + kind), kind));
-}
+        Stream.concat(
+                        Stream.of(Edit.values()).map(Edit::name),
+                        Stream.of("ROLLED BACK", "CANARY ROLLED BACK", "SKIPPED", "SKIPPED MIGRATION"))
+                .forEach(kind -> assertTrue(choices.contains("RELEASE: " + kind), kind));
+    }
 }

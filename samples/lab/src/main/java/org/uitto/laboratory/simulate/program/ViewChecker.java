@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.Key;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
@@ -26,6 +27,7 @@ import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Values.Entry;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
@@ -37,6 +39,12 @@ final class ViewChecker {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final long ANY_BUCKET = -1;
+
+    /** Merges the prefixes 0 and 2. */
+    private static final long EVEN_BUCKETS = -2;
+
+    private static final Comparator<Row> MERGED_ORDER =
+            Comparator.comparingLong(Row::number).thenComparing(Row::entityId).thenComparingLong(Row::bucket);
 
     private static final Comparator<Row> ORDER =
             Comparator.comparingLong(Row::bucket).thenComparingLong(Row::number).thenComparing(Row::entityId);
@@ -51,7 +59,8 @@ final class ViewChecker {
     /** @param bound the inclusive lower bound of the part that follows the prefix */
     private record Query(CartView view, long bucket, long bound, boolean isDescending, int pageSize, Level level) {
         boolean selects(Row row) {
-            return bucket == ANY_BUCKET ? row.bucket() >= bound : row.bucket() == bucket && row.number() >= bound;
+            boolean hasPrefix = bucket == EVEN_BUCKETS ? row.bucket() % 2 == 0 : row.bucket() == bucket;
+            return bucket == ANY_BUCKET ? row.bucket() >= bound : hasPrefix && row.number() >= bound;
         }
 
         List<Row> rowsOf(String entityId, View state) {
@@ -64,7 +73,8 @@ final class ViewChecker {
         }
 
         Comparator<Row> order() {
-            return isDescending ? ORDER.reversed() : ORDER;
+            Comparator<Row> ascending = bucket == EVEN_BUCKETS ? MERGED_ORDER : ORDER;
+            return isDescending ? ascending.reversed() : ascending;
         }
     }
 
@@ -92,7 +102,12 @@ final class ViewChecker {
         long bucket = random.chance(0.5) ? ANY_BUCKET : random.below(3);
         long bound = random.chance(0.6) ? Long.MIN_VALUE : random.below(bucket == ANY_BUCKET ? 3 : 50);
         int pageSize = random.chance(0.5) ? ViewQuery.MAX_PAGE_ROWS : 1 + random.below(3);
-        return new Query(view, bucket, bound, random.chance(0.5), pageSize, level);
+        boolean isMerged = bucket != ANY_BUCKET && hasSixthVersion() && random.chance(0.5);
+        return new Query(view, isMerged ? EVEN_BUCKETS : bucket, bound, random.chance(0.5), pageSize, level);
+    }
+
+    private boolean hasSixthVersion() {
+        return cluster.setup().initialVersion() >= ProtocolVersion.SIXTH;
     }
 
     /** Sends a random query. */
@@ -139,7 +154,9 @@ final class ViewChecker {
         return level.thenCompose(consistency -> {
             ViewQuery<Entry> all =
                     type.query(query.view.view).withConsistency(consistency).from(query.bound);
-            ViewQuery<Entry> selected = query.bucket == ANY_BUCKET ? all : all.prefix(query.bucket);
+            ViewQuery<Entry> selected = query.bucket == EVEN_BUCKETS
+                    ? all.prefixes(List.of(Key.of(0), Key.of(2)))
+                    : query.bucket == ANY_BUCKET ? all : all.prefix(query.bucket);
             List<Row> rows = new ArrayList<>();
             return readPages(
                             query.isDescending ? selected.descending() : selected,
@@ -182,6 +199,9 @@ final class ViewChecker {
                         .toList();
                 Result result = cluster.retry("A query keeps failing", () -> run(operator, query));
                 requireEqual("A view is wrong", new Result(expected, expected.size()), result, query);
+                if (query.bucket == ANY_BUCKET && !query.isDescending && hasSixthVersion()) {
+                    checkSkipAndDistinct(operator.entities().query(view.view).from(query.bound), expected);
+                }
             }
         }
         String group = cluster.commands().groups().get(0);
@@ -192,6 +212,22 @@ final class ViewChecker {
                     .views();
             require(views.stream().allMatch(view -> view.problem().isEmpty()), "A view has a problem", node, views);
         }
+    }
+
+    private void checkSkipAndDistinct(ViewQuery<Entry> query, List<Row> expected) {
+        int skip = random.below(expected.size() + 1);
+        var page = cluster.retry("A query keeps failing", () -> query.skip(skip).page(2, TIMEOUT));
+        requireEqual(
+                "An offset is wrong",
+                expected.stream().skip(skip).limit(2).toList(),
+                page.rows().stream().map(ViewChecker::rowOf).toList(),
+                skip);
+        var buckets = cluster.retry("A query keeps failing", () -> query.distinct(4, TIMEOUT));
+        requireEqual(
+                "Distinct values are wrong",
+                expected.stream().map(Row::bucket).distinct().toList(),
+                buckets,
+                expected);
     }
 
     /** Requires that each entity's part of each answer is that of a state which the entity had during the query. */

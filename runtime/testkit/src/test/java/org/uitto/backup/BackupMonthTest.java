@@ -1,5 +1,7 @@
 package org.uitto.backup;
 
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +21,7 @@ class BackupMonthTest {
 
     @Test
     @Tag("long")
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
     void withTheDefaultIntervalAndRetention() throws IOException {
         ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
         assertEquals(

@@ -1,7 +1,5 @@
 package org.uitto.backup;
 
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,8 +8,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A month of continuous backups with kept events, releases, rollbacks, erasures, and a bucket that is slow, full or away. */
@@ -21,7 +21,7 @@ class BackupMonthTest {
 
     @Test
     @Tag("long")
-@Timeout(value = 60, unit = TimeUnit.MINUTES)
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void withTheDefaultIntervalAndRetention() throws IOException {
         ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
         assertEquals(

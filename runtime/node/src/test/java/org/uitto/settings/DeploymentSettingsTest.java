@@ -65,7 +65,7 @@ class DeploymentSettingsTest {
                 "uitto.journal.directory",
                 "uitto.snapshot-store.directory",
                 "uitto.store.directory",
-                "uitto.log.journal"
+                "uitto.backup.location", "uitto.log.journal"
             })
     void leavesNoDataBehind(String path) throws IOException {
         String setting = path + " = " + ConfigUtil.quoteString(folder.toString());
@@ -76,6 +76,23 @@ class DeploymentSettingsTest {
 
         assertTrue(error.startsWith(path) && error.contains("repeat this setting"), error);
         assertEquals(folder.toString(), deploy(image, setting).getString(path));
+    }
+
+    @Test
+    void theImageMayNameABucketForBackups() throws IOException {
+        String image = "uitto { data-directory = own, backup.location = \"s3://bucket/shop\" }";
+
+        assertEquals("s3://bucket/shop", deploy(image, "").getString("uitto.backup.location"));
+    }
+
+    @Test
+    void acceptsABackupDirectoryThatTheApplicationIncludesFromTheDeployment() throws IOException {
+        Path file = Files.writeString(folder.resolve("deployment.conf"), DEPLOYMENT + "uitto.backup.location = /backups");
+        Path node = Files.writeString(folder.resolve("node.conf"), "include required(\"deployment.conf\")");
+
+        Config deployed = NodeConfig.complete(ConfigFactory.load(ConfigFactory.parseFile(node.toFile())), file.toString());
+
+        assertEquals("/backups", deployed.getString("uitto.backup.location"));
     }
 
     @Test

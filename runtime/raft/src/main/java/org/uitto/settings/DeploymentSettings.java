@@ -16,6 +16,7 @@ final class DeploymentSettings {
     /** The environment variable that names the file. It is no setting, so that no setting can override it. */
     static final String VARIABLE = "UITTO_DEPLOYMENT_FILE";
 
+    private static final String BACKUP_LOCATION = "uitto.backup.location";
     private static final String IS_APPLIED = "uitto.as-loaded.deployment";
 
     /** The settings that would override the file's address and data directory, with their defaults. */
@@ -36,7 +37,7 @@ final class DeploymentSettings {
     /**
      * Returns {@code application} with the settings of {@code file}. A second call changes nothing.
      *
-     * @throws ConfigurationException if the file is invalid, or the node would leave existing data behind
+     * @throws ConfigurationException if the file is invalid, or the node would leave existing data behind, or may lose its backups
      */
     static Config apply(File file, Config application) {
         if (application.hasPath(IS_APPLIED)) {
@@ -75,7 +76,16 @@ final class DeploymentSettings {
                                 + ". Remove the folder if it is part of the image." + remedy);
             }
         }
+        if (hasOwnBackupDirectory(application, deployed, file)) {
+            throw refusal(application, BACKUP_LOCATION, "this directory may be lost with the node. Name a shared location in the deployment (with the Helm chart: in the value \"backup.location\")." + remedy);
+        }
         return deployed;
+    }
+
+    /** Returns whether backups would go to a directory that the deployment does not name. A URL is checked later, without printing it. */
+    private static boolean hasOwnBackupDirectory(Config application, Config deployed, File file) {
+        String location = application.hasPath(BACKUP_LOCATION) ? application.getString(BACKUP_LOCATION) : "";
+        return !location.isBlank() && !location.contains("://") && !deployed.getValue(BACKUP_LOCATION).origin().description().contains(file.toString());
     }
 
     private static boolean hasFiles(String folder) {

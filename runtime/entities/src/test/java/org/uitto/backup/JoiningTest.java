@@ -1,5 +1,6 @@
 package org.uitto.backup;
 
+import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -144,6 +145,49 @@ class JoiningTest {
 
             assertTrue(refusal.contains("restore-from") && refusal.contains("uitto.contact-points"), refusal);
             assertEquals(106, cluster.add("a", COUNTER, 1));
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aSoleMemberDoesNotRestoreAgainWhileItsPeersAreDown() throws IOException {
+        Path backups = folder.resolve("backups");
+        String restoring = BackedUpCluster.restoringFrom(backups, "");
+        try (BackedUpCluster cluster = new BackedUpCluster(folder, FAST_PINGS, "a", "b", "c")) {
+            start(cluster.nodes.withJoining("b", "c"), "a", "first", BackedUpCluster.to(backups));
+            cluster.add("a", COUNTER, 5);
+            cluster.awaitPoint("a");
+            cluster.nodes.stop("a");
+            start(cluster.nodes, "a", "restored", restoring);
+            assertEquals(6, cluster.add("a", COUNTER, 1));
+            assertEquals(List.of(), markersIn(backups));
+            for (String node : List.of("b", "c")) {
+                start(cluster.nodes, node, node, "");
+                assertEquals(MembershipOutcome.Result.DONE, addVoter(cluster, node, TIMEOUT).result());
+            }
+            assertEquals(106, cluster.add("b", COUNTER, 100));
+            Path marker = waitAtMost(TIMEOUT).until(() -> markersIn(backups), found -> !found.isEmpty()).get(0);
+            Stream.of("c", "b", "a").forEach(cluster.nodes::stop);
+
+            String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", restoring)).toString();
+            cluster.nodes.stop("a");
+            Stream.of("b", "c").forEach(node -> start(cluster.nodes, node, node, ""));
+            start(cluster.nodes, "a", "empty", restoring + "uitto.contact-points = [\"" + cluster.nodes.contact("b") + "\"]");
+
+            assertTrue(refusal.contains(marker.toString()), refusal);
+            assertEquals(107, cluster.add("a", COUNTER, 1));
+
+            Stream.of("c", "b", "a").forEach(cluster.nodes::stop);
+            Files.delete(marker);
+            start(cluster.nodes, "a", "again", restoring);
+
+            assertEquals(6, cluster.add("a", COUNTER, 1));
+        }
+    }
+
+    private static List<Path> markersIn(Path location) throws IOException {
+        try (Stream<Path> files = Files.list(location)) {
+            return files.filter(file -> String.valueOf(file.getFileName()).matches("restored-[^.]+")).toList();
         }
     }
 

@@ -110,7 +110,7 @@ public final class ClusterNameCheck {
         String refusal = "Node " + environment.settings().node().orElseThrow() + " does not join the node at " + address
                 + ": its own uitto.cluster is \"" + own + "\", but that node's is \"" + name
                 + "\". Correct the addresses in uitto.members"
-                + " and uitto.contact-points, or the name. A node with a new name needs an empty data directory.";
+                + " and uitto.contact-points, or the name. See \"Nodes that cannot join\" in docs/reference/membership.md.";
         if (!refusal.equals(refusals.put(address, refusal))) {
             environment.log().error(refusal);
         }

@@ -59,6 +59,7 @@ public final class StartupRestore {
         if (restorer.isPresent() && restorer.equals(environment.settings().node())) {
             try {
                 new StartupRestore(environment).run(restorer.get());
+RestoreMarker.of(environment).ifPresent(RestoreMarker::writeWhenJoined);
             } catch (IOException | CompletionException e) {
                 throw SettingException.at(
                         environment.system().settings().config(),
@@ -69,7 +70,7 @@ public final class StartupRestore {
         }
     }
 
-    /** A single initial member knows no node to ask, so only a used location keeps it from restoring again if it loses its disk while the others are down. */
+    /** A single initial member knows no node to ask, and may not be allowed to write its {@link RestoreMarker}. A used location always keeps it from restoring again. */
     private static void refuseToJoinSingleMember(NodeEnvironment environment) {
         UittoSettings settings = environment.settings();
         Config config = environment.system().settings().config();
@@ -106,6 +107,8 @@ public final class StartupRestore {
             return;
         }
         requireUnusedLocation();
+Optional<RestoreMarker> marker = RestoreMarker.of(environment);
+if (marker.isPresent()) { marker.get().requireAbsent(); }
         Optional<Instant> time = Optional.of(config.getString(BackupSettings.RESTORE_AT))
                 .filter(text -> !text.isBlank())
                 .map(text -> RestoreTime.parse(text, Instant.ofEpochMilli(platform.currentTimeMillis())));

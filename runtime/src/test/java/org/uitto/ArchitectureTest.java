@@ -61,6 +61,7 @@ import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.proxy.CommandRouter;
+import org.uitto.replicated.internal.session.CommandTimestampReader;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
 /** Enforces the package dependencies that docs/internals/architecture.md describes, for persistence and runtime. */
@@ -300,6 +301,7 @@ class ArchitectureTest {
                     .and(not(resideInAPackage("org.uitto.replicated.internal.idempotency")))
                     .and(not(belongToAnyOf(
                             PageOutline.class,
+                            CommandTimestampReader.class,
                             HandlerRunner.class,
                             AppliedEvent.class,
                             Life.class,

@@ -1,6 +1,5 @@
 package org.uitto.backup;
 
-import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +9,7 @@ import static org.uitto.backup.BackedUpCluster.join;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -163,16 +163,25 @@ class JoiningTest {
             assertEquals(List.of(), markersIn(backups));
             for (String node : List.of("b", "c")) {
                 start(cluster.nodes, node, node, "");
-                assertEquals(MembershipOutcome.Result.DONE, addVoter(cluster, node, TIMEOUT).result());
+                assertEquals(
+                        MembershipOutcome.Result.DONE,
+                        addVoter(cluster, node, TIMEOUT).result());
             }
             assertEquals(106, cluster.add("b", COUNTER, 100));
-            Path marker = waitAtMost(TIMEOUT).until(() -> markersIn(backups), found -> !found.isEmpty()).get(0);
+            Path marker = waitAtMost(TIMEOUT)
+                    .until(() -> markersIn(backups), found -> !found.isEmpty())
+                    .get(0);
             Stream.of("c", "b", "a").forEach(cluster.nodes::stop);
 
-            String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", restoring)).toString();
+            String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", restoring))
+                    .toString();
             cluster.nodes.stop("a");
             Stream.of("b", "c").forEach(node -> start(cluster.nodes, node, node, ""));
-            start(cluster.nodes, "a", "empty", restoring + "uitto.contact-points = [\"" + cluster.nodes.contact("b") + "\"]");
+            start(
+                    cluster.nodes,
+                    "a",
+                    "empty",
+                    restoring + "uitto.contact-points = [\"" + cluster.nodes.contact("b") + "\"]");
 
             assertTrue(refusal.contains(marker.toString()), refusal);
             assertEquals(107, cluster.add("a", COUNTER, 1));
@@ -187,7 +196,8 @@ class JoiningTest {
 
     private static List<Path> markersIn(Path location) throws IOException {
         try (Stream<Path> files = Files.list(location)) {
-            return files.filter(file -> String.valueOf(file.getFileName()).matches("restored-[^.]+")).toList();
+            return files.filter(file -> String.valueOf(file.getFileName()).matches("restored-[^.]+"))
+                    .toList();
         }
     }
 

@@ -23,6 +23,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.internal.ManifestPrefix;
+import org.uitto.replicated.internal.session.CommandTimestampReader;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
@@ -100,6 +101,10 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
             return new Ending(last, configuration, base.map(known -> known.withHistory(index)));
         }
 
+        Ending withTime(long millis) {
+            return new Ending(last, configuration, base.map(known -> known.withTime(millis)));
+        }
+
         /** Returns the base to record in the next section; empty if a node of the group might not read it. */
         Optional<SectionBase> baseFor(Configuration next) {
             return base.filter(any -> next.version() >= ProtocolVersion.SIXTH);
@@ -131,7 +136,11 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         private LogPosition continued = LogPosition.ZERO;
         private List<String> missing = List.of();
 
+        /** The time of each group's latest command, including those in the base backups. */
+        private final Map<GroupId, Long> timesMillis = new HashMap<>();
+
         Contents contents() {
+            endings.replaceAll((id, ending) -> ending.withTime(timesMillis.getOrDefault(id, 0L)));
             return new Contents(
                     new BackupSummary(label, List.copyOf(groups.values()), missing),
                     Map.copyOf(endings),
@@ -148,6 +157,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void base(SectionBase found) {
+            addTime(group, found.timeMillis());
             base = Optional.of(found);
             continued = found.last();
             last = found.last();
@@ -155,6 +165,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void history(EventPage page) {
+            addTime(group, page.timeMillis());
             if (group != null) {
                 endings.computeIfPresent(group.group(), (id, ending) -> ending.withHistory(page.lastIndex()));
             }
@@ -186,6 +197,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void entries(List<EntryBatch> batches) {
+            addTime(group, lastTimeMillis(batches));
             for (EntryBatch batch : batches) {
                 check(batch.firstIndex() == last.index() + 1, "an entry is missing");
                 last = batch.last();
@@ -258,6 +270,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void tail(GroupSectionHeader header, List<EntryBatch> batches) {
+            addTime(header, lastTimeMillis(batches));
             for (EntryBatch batch : batches) {
                 GroupBackup known = groups.get(header.group().value());
                 if (known == null || batch.firstIndex() != known.last().index() + 1) {
@@ -267,6 +280,20 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                 endings.computeIfPresent(
                         header.group(), (id, ending) -> ending.extendedTo(batch.last(), header.configuration()));
             }
+        }
+
+        private void addTime(@Nullable GroupSectionHeader section, long millis) {
+            if (section != null) {
+                timesMillis.merge(section.group(), millis, Math::max);
+            }
+        }
+
+        private static long lastTimeMillis(List<EntryBatch> batches) {
+            Optional<Instant> time = Optional.empty();
+            for (int at = batches.size() - 1; at >= 0 && time.isEmpty(); at--) {
+                time = CommandTimestampReader.last(batches.subList(at, at + 1));
+            }
+            return time.map(Instant::toEpochMilli).orElse(0L);
         }
 
         private void check(boolean condition, String problem) {

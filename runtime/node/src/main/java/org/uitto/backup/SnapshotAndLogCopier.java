@@ -71,6 +71,7 @@ final class SnapshotAndLogCopier {
     enum SnapshotPolicy {
         NEVER,
         IF_NEWER,
+        /** For a further section in the same backup. */
         ALWAYS
     }
 
@@ -250,10 +251,31 @@ final class SnapshotAndLogCopier {
                 && isNewer
                 && BackupSourceSelector.shareStorage(earlier.get().configuration(), source.configuration())
                 && (snapshotIndex > last.index()
-                        ? (reachesBack || isCompacted(source, last.index()))
+                        ? (reachesBack
+                                        || (isCompacted(source, last.index())
+                                                && (policy == SnapshotPolicy.ALWAYS
+                                                        || eventsContinue(source, base.get()))))
                                 && historyPage(source, snapshotIndex).isPresent()
                         : reachesBack);
         return writeWithSnapshot(writer, source, continues ? base.orElseThrow() : SectionBase.NONE);
+    }
+
+    /**
+     * Returns whether the source's last kept event within {@code base} is no newer than the base. A newer one shows that all disks were rolled back,
+     * and that the group has used these indexes again. Returns false without such an event, because the base then saves nothing.
+     */
+    private boolean eventsContinue(Source source, SectionBase base) throws IOException {
+        long lastIndex = base.last().index();
+        for (long distance = 1; distance < 2 * lastIndex; distance *= 2) {
+            Optional<EventPage> page = historyPage(source, Math.max(1, lastIndex + 1 - distance))
+                    .filter(found -> found.firstIndex() <= lastIndex)
+                    .map(found -> found.upTo(lastIndex));
+            if (page.isEmpty() || !page.get().events().isEmpty()) {
+                return page.filter(found -> found.timeMillis() <= base.timeMillis())
+                        .isPresent();
+            }
+        }
+        return false;
     }
 
     private boolean isCompacted(Source source, long index) throws IOException {

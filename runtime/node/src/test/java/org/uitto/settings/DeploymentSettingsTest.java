@@ -65,7 +65,8 @@ class DeploymentSettingsTest {
                 "uitto.journal.directory",
                 "uitto.snapshot-store.directory",
                 "uitto.store.directory",
-                "uitto.backup.location", "uitto.log.journal"
+                "uitto.backup.location",
+                "uitto.log.journal"
             })
     void leavesNoDataBehind(String path) throws IOException {
         String setting = path + " = " + ConfigUtil.quoteString(folder.toString());
@@ -87,10 +88,12 @@ class DeploymentSettingsTest {
 
     @Test
     void acceptsABackupDirectoryThatTheApplicationIncludesFromTheDeployment() throws IOException {
-        Path file = Files.writeString(folder.resolve("deployment.conf"), DEPLOYMENT + "uitto.backup.location = /backups");
+        Path file =
+                Files.writeString(folder.resolve("deployment.conf"), DEPLOYMENT + "uitto.backup.location = /backups");
         Path node = Files.writeString(folder.resolve("node.conf"), "include required(\"deployment.conf\")");
 
-        Config deployed = NodeConfig.complete(ConfigFactory.load(ConfigFactory.parseFile(node.toFile())), file.toString());
+        Config deployed =
+                NodeConfig.complete(ConfigFactory.load(ConfigFactory.parseFile(node.toFile())), file.toString());
 
         assertEquals("/backups", deployed.getString("uitto.backup.location"));
     }

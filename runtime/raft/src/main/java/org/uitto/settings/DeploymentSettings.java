@@ -77,7 +77,11 @@ final class DeploymentSettings {
             }
         }
         if (hasOwnBackupDirectory(application, deployed, file)) {
-            throw refusal(application, BACKUP_LOCATION, "this directory may be lost with the node. Name a shared location in the deployment (with the Helm chart: in the value \"backup.location\")." + remedy);
+            throw refusal(
+                    application,
+                    BACKUP_LOCATION,
+                    "this directory may be lost with the node. Name a shared location in the deployment (with the Helm chart: in the value \"backup.location\")."
+                            + remedy);
         }
         return deployed;
     }
@@ -85,7 +89,9 @@ final class DeploymentSettings {
     /** Returns whether backups would go to a directory that the deployment does not name. A URL is checked later, without printing it. */
     private static boolean hasOwnBackupDirectory(Config application, Config deployed, File file) {
         String location = application.hasPath(BACKUP_LOCATION) ? application.getString(BACKUP_LOCATION) : "";
-        return !location.isBlank() && !location.contains("://") && !deployed.getValue(BACKUP_LOCATION).origin().description().contains(file.toString());
+        return !location.isBlank()
+                && !location.contains("://")
+                && !deployed.getValue(BACKUP_LOCATION).origin().description().contains(file.toString());
     }
 
     private static boolean hasFiles(String folder) {

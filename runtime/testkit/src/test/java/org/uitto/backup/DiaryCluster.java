@@ -40,7 +40,7 @@ final class DiaryCluster extends SimulatedCluster {
 
     final ActorSystem<?> actors;
     final Platform platform;
-    final Raft client;
+    Raft client;
     private final Map<String, SimulatedEntityType<Diary.Write>> types = new HashMap<>();
 
     DiaryCluster(World world, int nodeCount, String settings) {
@@ -54,9 +54,19 @@ final class DiaryCluster extends SimulatedCluster {
         nodes().forEach(node -> settings().configure(node, nodes()));
         this.actors = system().system();
         this.platform = Platform.of(actors);
+        this.client = startClient();
+    }
+
+    private Raft startClient() {
         SimulatedProcess operator = startOperator(nodes());
-        world.runFor(Duration.ZERO);
-        this.client = operator.raft();
+        world().runFor(Duration.ZERO);
+        return operator.raft();
+    }
+
+    void restartClient() {
+        world().node(OPERATOR).kill();
+        types.clear();
+        client = startClient();
     }
 
     private static RaftSettings raft(Duration heartbeat) {

@@ -26,6 +26,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
+import org.uitto.testkit.SimulatedDisk;
 import org.uitto.testkit.World;
 
 /**
@@ -87,6 +88,18 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
         isHeld = false;
         agent = newAgent();
         watch = agent.watchProgress();
+    }
+
+    /** Copies the only node's disk, and returns an action that stops the node and puts the copy back. */
+    Runnable snapshotVolume() {
+        NodeId node = new NodeId(node());
+        SimulatedDisk.DiskCopy copy = world.disks().of(node).copy();
+        int changeCount = changes.size();
+        return () -> {
+            world.node(node).kill();
+            world.disks().of(node).putBack(copy);
+            changes.subList(changeCount, changes.size()).clear();
+        };
     }
 
     BackupStatus status() {

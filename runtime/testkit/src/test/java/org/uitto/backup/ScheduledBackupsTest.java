@@ -70,6 +70,24 @@ class ScheduledBackupsTest {
                 .contains(secret));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100})
+    void aChainDoesNotMixTheLogsFromBeforeAndAfterARollbackOfTheDisk(int lostCount) throws IOException {
+        ScheduledBackups backups = start(1, "", "Order");
+        write(backups, "Order", 100);
+        backups.awaitPoint();
+        Runnable rollBack = backups.snapshotVolume();
+        write(backups, "Order", lostCount);
+        backups.awaitPoint();
+
+        rollBack.run();
+        backups.cluster.restartClient();
+        backups.deploy("Order");
+        write(backups, "Order", 250);
+
+        backups.assertRestores(backups.awaitPoint(), "Order");
+    }
+
     @Test
     void anIncrementWithSnapshotsRepeatsNoEntry() throws IOException {
         ScheduledBackups backups = start(1, "", "Order");

@@ -35,7 +35,9 @@ final class RestoreMarker {
         this.environment = environment;
         this.config = environment.system().settings().config();
         this.source = BackupSettings.normalize(config.getString(BackupSettings.RESTORE_FROM));
-        this.node = config.getString("uitto.cluster") + "/" + environment.settings().node().orElseThrow().value() + " at " + environment.settings().self().orElseThrow();
+        this.node = config.getString("uitto.cluster") + "/"
+                + environment.settings().node().orElseThrow().value() + " at "
+                + environment.settings().self().orElseThrow();
         // Another time is a deliberate new restore.
         String restore = node + "\n" + config.getString(BackupSettings.RESTORE_AT);
         this.name = PREFIX + UUID.nameUUIDFromBytes(restore.getBytes(StandardCharsets.UTF_8));
@@ -43,7 +45,9 @@ final class RestoreMarker {
 
     /** Returns the marker of the restoring node; empty if its settings name other nodes or a location, which it can ask instead. */
     static Optional<RestoreMarker> of(NodeEnvironment environment) {
-        return environment.settings().contacts().size() == 1 && BackupSettings.of(environment.system().settings().config()).isEmpty()
+        return environment.settings().contacts().size() == 1
+                        && BackupSettings.of(environment.system().settings().config())
+                                .isEmpty()
                 ? Optional.of(new RestoreMarker(environment))
                 : Optional.empty();
     }
@@ -52,9 +56,10 @@ final class RestoreMarker {
     void requireAbsent() throws IOException {
         try (ObjectStore store = ObjectStore.open(source, config)) {
             if (store.list(PREFIX).containsKey(name)) {
-                throw new IOException("This node was restored before, and other nodes have joined it, whose data may be newer than the backup."
-                        + " To rejoin them, list them in uitto.contact-points. To restore again, delete their data and "
-                        + source + "/" + name + ".");
+                throw new IOException(
+                        "This node was restored before, and other nodes have joined it, whose data may be newer than the backup."
+                                + " To rejoin them, list them in uitto.contact-points. To restore again, delete their data and "
+                                + source + "/" + name + ".");
             }
         }
     }
@@ -67,7 +72,8 @@ final class RestoreMarker {
     private void checkAfter(Duration delay) {
         ActorSystem<?> system = environment.system();
         if (!environment.watcher().isSystemTerminating()) {
-            system.scheduler().scheduleOnce(delay, this::check, system.dispatchers().lookup(DispatcherSelector.blocking()));
+            system.scheduler()
+                    .scheduleOnce(delay, this::check, system.dispatchers().lookup(DispatcherSelector.blocking()));
         }
     }
 
@@ -79,19 +85,26 @@ final class RestoreMarker {
         try {
             write();
         } catch (IOException | IllegalArgumentException e) {
-            environment.log().error(
-                    "Cannot record in {} that other nodes have joined this one. If it lost its disk while they are down, it would restore the old backup again. Remove {}, or set {}. Cause: {}",
-                    source, BackupSettings.RESTORE_FROM, BackupSettings.LOCATION, e.toString());
+            environment
+                    .log()
+                    .error(
+                            "Cannot record in {} that other nodes have joined this one. If it lost its disk while they are down, it would restore the old backup again. Remove {}, or set {}. Cause: {}",
+                            source,
+                            BackupSettings.RESTORE_FROM,
+                            BackupSettings.LOCATION,
+                            e.toString());
             checkAfter(RETRY_DELAY);
         }
     }
 
     private void write() throws IOException {
-        Path file = Files.createDirectories(BackupSettings.workDirectory(config)).resolve(name);
+        Path file =
+                Files.createDirectories(BackupSettings.workDirectory(config)).resolve(name);
         try (ObjectStore store = ObjectStore.open(source, config)) {
             Set<String> objects = store.list("").keySet();
             if (!objects.isEmpty() && !objects.contains(name)) { // A deleted location is not created again.
-                store.create(name, Files.writeString(file, "Other nodes have joined the restored node " + node + ".\n"));
+                store.create(
+                        name, Files.writeString(file, "Other nodes have joined the restored node " + node + ".\n"));
             }
         } finally {
             Files.deleteIfExists(file);

@@ -59,7 +59,7 @@ public final class StartupRestore {
         if (restorer.isPresent() && restorer.equals(environment.settings().node())) {
             try {
                 new StartupRestore(environment).run(restorer.get());
-RestoreMarker.of(environment).ifPresent(RestoreMarker::writeWhenJoined);
+                RestoreMarker.of(environment).ifPresent(RestoreMarker::writeWhenJoined);
             } catch (IOException | CompletionException e) {
                 throw SettingException.at(
                         environment.system().settings().config(),
@@ -107,8 +107,10 @@ RestoreMarker.of(environment).ifPresent(RestoreMarker::writeWhenJoined);
             return;
         }
         requireUnusedLocation();
-Optional<RestoreMarker> marker = RestoreMarker.of(environment);
-if (marker.isPresent()) { marker.get().requireAbsent(); }
+        Optional<RestoreMarker> marker = RestoreMarker.of(environment);
+        if (marker.isPresent()) {
+            marker.get().requireAbsent();
+        }
         Optional<Instant> time = Optional.of(config.getString(BackupSettings.RESTORE_AT))
                 .filter(text -> !text.isBlank())
                 .map(text -> RestoreTime.parse(text, Instant.ofEpochMilli(platform.currentTimeMillis())));

@@ -103,7 +103,7 @@ public final class ViewIndex {
     void onCommitted(EntityTable table) {
         boolean isCut = !table.rangeOrAll().equals(committed.rangeOrAll());
         committed = table;
-        consumeChanges();
+        consumeChanges(isCut);
         if (builder == null && context.hasFifthVersion()) {
             start();
         } else if (builder == null) {
@@ -133,14 +133,15 @@ public final class ViewIndex {
         haveRowsChanged = false;
     }
 
-    private void consumeChanges() {
+    /** A new leader derives its state from the log again, so its changes may include earlier ones of entities that have moved since. */
+    private void consumeChanges(boolean isCut) {
         Set<String> seen = new HashSet<>();
         RecordChange change = Objects.requireNonNull(committed.lastChange());
         for (RecordChange previous = change.previous; previous != null; previous = change.previous) {
             if (builder == null) {
                 inherited =
                         null; // These rows lack the change. A new group may get protocol version 5 after its parent.
-            } else if (seen.add(change.entityId)) {
+            } else if (seen.add(change.entityId) && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))) {
                 put(change.entityId, change.record);
             }
             change.previous = null;

@@ -120,10 +120,11 @@ final class Rollouts {
         List<NodeId> updated =
                 isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
         deploy(next, updated);
-        if (isCanary || random.chance(0.2)) {
+        if (isCanary || random.chance(0.3)) {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
             cluster.faults().handOver();
             cluster.clients().burstSoon(4);
+if (random.chance(0.5)) { forEachReplica(this::requestSnapshot); }
             cluster.world().runFor(Duration.ofMillis(random.between(1, 3_000)));
             deploy(before, updated);
         }

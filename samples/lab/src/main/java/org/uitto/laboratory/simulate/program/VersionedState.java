@@ -2,6 +2,7 @@ package org.uitto.laboratory.simulate.program;
 
 import java.util.Currency;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.Removed;
@@ -113,8 +114,10 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
         }
     }
 
-    /** Adds a field, and does not use it. */
-    record Sum2(long value, long negated) {
+    /** Adds a field, and does not use it. It clears the values of a release that was rolled back, which would differ between replicas. */
+record Sum2(long value, long negated) {
+Sum2 { negated = 0; }
+
         static Sum2 of(long value) {
             return new Sum2(value, 0);
         }
@@ -168,8 +171,10 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
         }
     }
 
-    /** Has the application's only field of a JDK value class, which no handler reads. */
+    /** Has the application's only field of a JDK value class, which no handler reads. It is filled again after a rollback. */
     record Alarm1(@Nullable Currency currency, long millis) {
+Alarm1 { currency = Objects.requireNonNullElse(currency, Currency.getInstance("EUR")); }
+
         static Alarm1 of(long millis) {
             return new Alarm1(Currency.getInstance("EUR"), millis);
         }

@@ -762,4 +762,28 @@ class ViewsTest {
         assertEquals(IDS, idsIn(query(LAST).prefix("new")));
         assertEquals(List.of(), idsIn(query(LAST).prefix("old")));
     }
+
+    @Test
+    void aLeaderThatReplaysASplitDoesNotCountTheMovedEntities() {
+        start(false, LAST);
+        cluster.write(IDS, "b");
+        cluster.client().split(EntityTypeKey.SLICES / 2, Duration.ofMinutes(1));
+        while (cluster.join(cluster.client().layout(TIMEOUT)).splits().stream()
+                .noneMatch(split -> split.phase() == Split.Phase.CUT)) {
+            assertTrue(cluster.world().nowNanos() < Duration.ofSeconds(30).toNanos(), "The split has no cut");
+        }
+
+        cluster.restartAll();
+        cluster.write(IDS, "c");
+        cluster.settle();
+
+        for (NodeId node : cluster.nodes()) {
+            assertEquals(
+                    IDS.size(),
+                    cluster.join(cluster.on(node)
+                            .query(LAST)
+                            .withConsistency(Consistency.local())
+                            .count(TIMEOUT)));
+        }
+    }
 }

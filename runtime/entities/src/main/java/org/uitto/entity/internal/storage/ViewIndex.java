@@ -141,7 +141,8 @@ public final class ViewIndex {
             if (builder == null) {
                 inherited =
                         null; // These rows lack the change. A new group may get protocol version 5 after its parent.
-            } else if (seen.add(change.entityId) && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))) {
+            } else if (seen.add(change.entityId)
+                    && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))) {
                 put(change.entityId, change.record);
             }
             change.previous = null;

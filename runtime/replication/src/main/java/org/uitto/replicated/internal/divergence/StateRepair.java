@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
-import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage;
@@ -223,10 +222,10 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
             Participant source =
                     verdict.sources().get(requestCount++ % verdict.sources().size());
             // The source may have restarted, and a later sample that matches names no new address.
+            // An address without its "~incarnation" reaches the current one.
             boolean isRepeat = requestCount > verdict.sources().size();
             exchange.request(
-                    isRepeat ? ReplicaAddress.withoutStart(source.contact()) : source.contact(),
-                    snapshots.latestIndex());
+                    isRepeat ? source.contact().replaceFirst("~.*", "") : source.contact(), snapshots.latestIndex());
         }
         if (!isRetryScheduled) {
             isRetryScheduled = true;

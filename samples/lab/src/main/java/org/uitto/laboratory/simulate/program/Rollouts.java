@@ -124,7 +124,9 @@ final class Rollouts {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
             cluster.faults().handOver();
             cluster.clients().burstSoon(4);
-if (random.chance(0.5)) { forEachReplica(this::requestSnapshot); }
+            if (random.chance(0.5)) {
+                forEachReplica(this::requestSnapshot);
+            }
             cluster.world().runFor(Duration.ofMillis(random.between(1, 3_000)));
             deploy(before, updated);
         }

@@ -115,8 +115,10 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
     }
 
     /** Adds a field, and does not use it. It clears the values of a release that was rolled back, which would differ between replicas. */
-record Sum2(long value, long negated) {
-Sum2 { negated = 0; }
+    record Sum2(long value, long negated) {
+        Sum2 {
+            negated = 0;
+        }
 
         static Sum2 of(long value) {
             return new Sum2(value, 0);
@@ -173,7 +175,9 @@ Sum2 { negated = 0; }
 
     /** Has the application's only field of a JDK value class, which no handler reads. It is filled again after a rollback. */
     record Alarm1(@Nullable Currency currency, long millis) {
-Alarm1 { currency = Objects.requireNonNullElse(currency, Currency.getInstance("EUR")); }
+        Alarm1 {
+            currency = Objects.requireNonNullElse(currency, Currency.getInstance("EUR"));
+        }
 
         static Alarm1 of(long millis) {
             return new Alarm1(Currency.getInstance("EUR"), millis);

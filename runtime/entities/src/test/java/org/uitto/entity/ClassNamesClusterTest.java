@@ -175,8 +175,11 @@ class ClassNamesClusterTest {
         assertEquals(
                 List.of(),
                 ClassPathIndex.subtypesOf(KryoSerializable.class, getClass().getClassLoader()).stream()
-                        .filter(type ->
-                                !type.getProtectionDomain().equals(getClass().getProtectionDomain()))
+                        .filter(type -> !type.getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .getPath()
+                                .matches(".*(/test-classes/|-tests\\.jar)"))
                         .filter(type -> codec.isRegistered(type) && codec.explicitIdOf(type) < 0)
                         .toList());
     }

@@ -241,6 +241,31 @@ class ScheduledBackupsTest {
         backups.assertRestores(backups.awaitPoint(), "Coupon");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anErasedEntityInALastCopyIsNotRestoredAndExpiresOnceItsTypeRunsOrIsRetired(boolean isRetired)
+            throws IOException {
+        ScheduledBackups backups = start(1, SHORT_RETENTION, "Order", "Coupon");
+        String secret = backups.write("Coupon", "victim", 100);
+        write(backups, "Coupon", 100);
+        backups.awaitPoint();
+        backups.erase("Coupon", "victim");
+        backups.awaitPoint();
+        backups.deploy("Order");
+        backups.run(Duration.between(backups.now(), backups.status().expiry()));
+        backups.assertRestores(backups.awaitPoint(), "Coupon");
+
+        if (isRetired) {
+            backups.cluster.platform.join(
+                    backups.cluster.client.operations().retire("entities-Coupon", DiaryCluster.TIMEOUT));
+        } else {
+            backups.deploy("Order", "Coupon");
+        }
+        backups.run(Duration.between(backups.now(), backups.status().expiry()));
+
+        assertEquals(0, backups.store.countObjectsWith(secret));
+    }
+
     @Test
     void expiryWithoutUploadsKeepsTheLastIntactFullBackup() throws IOException {
         ScheduledBackups backups = start(1, SHORT_RETENTION, "Order");

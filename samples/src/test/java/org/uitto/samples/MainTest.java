@@ -42,6 +42,7 @@ class MainTest {
                 "status",
                 "groups",
                 "top",
+                "console",
                 "transfer",
                 "snapshot",
                 "messages",

@@ -81,6 +81,7 @@ class OperateTest {
                         "status",
                         "groups",
                         "top",
+                        "console",
                         "transfer",
                         "snapshot",
                         "messages",

@@ -2,8 +2,8 @@ package org.uitto.spring;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
@@ -29,10 +29,11 @@ final class OperatorCommandLauncher implements ApplicationListener<ApplicationEn
 
     @Override
     public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-        // An option with a dot in its name is a property; no command has one.
-        List<String> arguments = Stream.of(event.getArgs())
-                .filter(argument -> !argument.matches("(?s)--[\\w-]+\\..*"))
-                .toList();
+        // An option with a dot in its name is a property; no command has one. What follows "--" may be an entity id.
+        List<String> arguments = new ArrayList<>(List.of(event.getArgs()));
+        arguments
+                .subList(0, arguments.contains("--") ? arguments.indexOf("--") : arguments.size())
+                .removeIf(argument -> argument.matches("(?s)--[\\w-]+\\..*"));
         if (arguments.indexOf("uitto") == 0) {
             try {
                 run(arguments.stream().skip(1).toArray(String[]::new), event);

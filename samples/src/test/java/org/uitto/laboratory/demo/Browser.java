@@ -23,6 +23,7 @@ import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
@@ -69,6 +70,7 @@ public final class Browser implements AutoCloseable {
                 "--force-color-profile=srgb",
                 "--no-first-run",
                 "--window-size=1280,800");
+        options.setAcceptInsecureCerts(true); // The tests' servers have their own CA.
         LoggingPreferences logs = new LoggingPreferences();
         logs.enable(LogType.BROWSER, Level.ALL);
         options.setCapability(ChromeOptions.LOGGING_PREFS, logs);
@@ -93,6 +95,11 @@ public final class Browser implements AutoCloseable {
                 return false;
             }
         });
+    }
+
+    /** Presses keys, wherever the focus is. */
+    public void press(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
     }
 
     void reload() {
@@ -151,12 +158,17 @@ public final class Browser implements AutoCloseable {
 
     /** Saves a screenshot in light mode, with a viewport of the given size in CSS pixels. */
     public void screenshot(Path file, int width, int height) throws IOException {
+        screenshot(file, width, height, "light");
+    }
+
+    /** Saves a screenshot in the color scheme {@code light} or {@code dark}. */
+    public void screenshot(Path file, int width, int height, String scheme) throws IOException {
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia",
                 Map.of(
                         "features",
                         List.of(
-                                Map.of("name", "prefers-color-scheme", "value", "light"),
+                                Map.of("name", "prefers-color-scheme", "value", scheme),
                                 Map.of("name", "prefers-reduced-motion", "value", "no-preference"))));
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",

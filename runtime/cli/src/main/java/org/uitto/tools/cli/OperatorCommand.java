@@ -7,6 +7,7 @@ import org.uitto.tools.commandline.CompletionCommand;
 import org.uitto.tools.journal.JournalCommand;
 import org.uitto.tools.operations.BackupCommand;
 import org.uitto.tools.operations.BalanceCommand;
+import org.uitto.tools.operations.ConsoleCommand;
 import org.uitto.tools.operations.CountCommand;
 import org.uitto.tools.operations.EraseCommand;
 import org.uitto.tools.operations.ExportCommand;
@@ -71,6 +72,7 @@ public final class OperatorCommand extends RootCommand implements ApplicationSet
                 .add("status", StatusCommand.class, "Print the status of each replica")
                 .add("groups", GroupsCommand.class, "List the groups with their leaders and replicas")
                 .add("top", TopCommand.class, "Show a live view of problems, nodes and groups")
+                .add("console", ConsoleCommand.class, "Serve a web console for the cluster and its data")
                 .task("Change a cluster")
                 .add("members", MembersCommand.class, "List, add, remove or replace the members of groups")
                 .add("nodes", NodesCommand.class, "List the nodes, or pause and resume automatic repair")

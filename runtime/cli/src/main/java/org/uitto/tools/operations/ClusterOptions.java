@@ -2,6 +2,7 @@ package org.uitto.tools.operations;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -36,6 +37,11 @@ final class ClusterOptions {
             paramLabel = "SECONDS",
             description = "The timeout for a node's reply. Default: ${DEFAULT-VALUE} s.")
     private double timeoutSeconds = 5;
+
+    /** Returns the value of {@code --config}. */
+    Optional<Path> configFile() {
+        return Optional.ofNullable(config);
+    }
 
     /** Returns the timeout for a node's reply. */
     Duration timeout() {
@@ -72,6 +78,19 @@ final class ClusterOptions {
         return withEntityType(type, 0, ifMissing, task);
     }
 
+    /** Explains why a type cannot be read: the cluster lacks it, or one of its groups has an earlier protocol version. */
+    static Optional<String> refusal(ClusterView view, EntityTypeKey<?> key, int version) {
+        GroupId first = new GroupId(key.group());
+        return view.notFoundMessage(first)
+                .or(() -> view.groups().stream()
+                        .filter(group -> SliceOwners.firstGroupOf(group).equals(first))
+                        .flatMap(group -> view.leader(group).stream())
+                        .filter(leader -> leader.configuration().version() < version)
+                        .findFirst()
+                        .map(leader -> "This command needs protocol version " + version + " in group " + leader.group()
+                                + ". Update all nodes, then run \"uitto upgrade\"."));
+    }
+
     /** Also passes a message to {@code ifMissing} if a group of the type has an earlier protocol version than {@code version}. */
     int withEntityType(
             String type,
@@ -82,17 +101,7 @@ final class ClusterOptions {
             EntityTypeKey<Object> key = EntityTypeKey.create(Object.class, type);
             return withSystem(system -> {
                 ClusterView view = ClusterView.query(Raft.get(system), timeout());
-                GroupId first = new GroupId(key.group());
-                return view.notFoundMessage(first)
-                        .or(() -> view.groups().stream()
-                                .filter(group -> SliceOwners.firstGroupOf(group).equals(first))
-                                .flatMap(group -> view.leader(group).stream())
-                                .filter(leader -> leader.configuration().version() < version)
-                                .findFirst()
-                                .map(leader -> "This command needs protocol version " + version + " in group "
-                                        + leader.group() + ". Update all nodes, then run \"uitto upgrade\"."))
-                        .map(ifMissing::applyAsInt)
-                        .orElseGet(() -> task.apply(system, key));
+                return refusal(view, key, version).map(ifMissing::applyAsInt).orElseGet(() -> task.apply(system, key));
             });
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,10 +24,12 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.ViewStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
 import org.uitto.text.internal.NameSuggester;
+import org.uitto.tools.operations.Finding.Kind;
 
 /**
  * The status of a cluster's replicas, as reported by its nodes in one query.
@@ -287,34 +290,45 @@ record ClusterView(
 
     /** Returns the cluster's problems, as text for the operator; empty if it is healthy. */
     List<String> problems() {
-        List<String> problems = new ArrayList<>(new GroupHealthChecks(this).duplicates());
-        unresponsive.forEach(contact -> problems.add("The node at " + contact + " does not respond."));
+        return findings().stream().map(Finding::text).toList();
+    }
+
+    /** Returns the {@link #problems} with their kinds. */
+    List<Finding> findings() {
+        List<Finding> problems = new ArrayList<>(Kind.DUPLICATE_GROUP.ofAll(new GroupHealthChecks(this).duplicates()));
+        unresponsive.forEach(
+                contact -> problems.add(Kind.UNREACHABLE_NODE.of("The node at " + contact + " does not respond.")));
         replies.forEach((contact, status) -> status.unresponsive()
-                .forEach(group -> problems.add("The replica of " + group + " at " + contact
-                        + " does not respond: is a handler of its actor blocking?")));
+                .forEach(group -> problems.add(Kind.UNHEALTHY_REPLICA.of("The replica of " + group + " at " + contact
+                        + " does not respond: is a handler of its actor blocking?"))));
         groups().stream()
                 .filter(group -> leader(group).isEmpty())
-                .forEach(group -> problems.add("Group " + group + " has no leader among the responding nodes."));
-        replicas().forEach(replica -> problemOf(replica).ifPresent(problems::add));
-        replicas().forEach(replica -> problems.addAll(failedEntities(replica)));
+                .forEach(group -> problems.add(
+                        Kind.NO_LEADER.of("Group " + group + " has no leader among the responding nodes.")));
+        replicas()
+                .forEach(replica ->
+                        problemOf(replica).map(Kind.UNHEALTHY_REPLICA::of).ifPresent(problems::add));
+        replicas().forEach(replica -> problems.addAll(Kind.FAILED_ENTITY.ofAll(failedEntities(replica))));
         replicas()
                 .forEach(replica -> replica.status().views().stream()
                         .filter(view -> view.problem().isPresent())
-                        .forEach(view -> problems.add(describe(
-                                replica, true, view.text() + ". See UittoViewFailed in docs/operate/runbook.md."))));
+                        .forEach(view -> problems.add(Kind.FAILED_VIEW.of(describe(
+                                replica, true, view.text() + ". See UittoViewFailed in docs/operate/runbook.md.")))));
         replicas().stream()
                 .flatMap(replica -> replica.status().memoryLimit().stream())
                 .distinct()
-                .forEach(limit -> problems.add("Writes that would grow a state are rejected, because " + limit
-                        + ". See UittoMemoryLimit in docs/operate/runbook.md."));
+                .forEach(limit ->
+                        problems.add(Kind.MEMORY_LIMIT.of("Writes that would grow a state are rejected, because "
+                                + limit + ". See UittoMemoryLimit in docs/operate/runbook.md.")));
         for (GroupId group : groups()) {
             Configuration members = members(group).orElse(Configuration.UNKNOWN);
             unresponsiveMembers(group).stream()
                     .filter(node -> members.contactOf(node)
                             .filter(this::hasFullyReplied)
                             .isPresent())
-                    .forEach(node -> problems.add("Node " + node + " has no replica of " + group + " at "
-                            + members.contactOf(node).orElse("?") + ", where its group expects one."));
+                    .forEach(node -> problems.add(
+                            Kind.UNHEALTHY_REPLICA.of("Node " + node + " has no replica of " + group + " at "
+                                    + members.contactOf(node).orElse("?") + ", where its group expects one.")));
         }
         return problems;
     }
@@ -330,6 +344,21 @@ record ClusterView(
                     "failed entities: " + failed.count() + ". See UittoEntityFailed in docs/operate/runbook.md."));
         }
         return lines;
+    }
+
+    /** Returns each version of each view, with its worst status among the replicas. */
+    List<ViewStatus> worstViews() {
+        Comparator<ViewStatus> health = Comparator.comparing(
+                        (ViewStatus status) -> status.problem().isEmpty())
+                .thenComparing(ViewStatus::builtPercent);
+        Map<ViewStatus, ViewStatus> worst = new TreeMap<>(Comparator.comparing(ViewStatus::entityType)
+                .thenComparing(ViewStatus::name)
+                .thenComparing(ViewStatus::version));
+        replicas()
+                .forEach(replica -> replica.status()
+                        .views()
+                        .forEach(status -> worst.merge(status, status, BinaryOperator.minBy(health))));
+        return List.copyOf(worst.values());
     }
 
     /** Returns notes and cleanup suggestions, which do not make the cluster unhealthy. */

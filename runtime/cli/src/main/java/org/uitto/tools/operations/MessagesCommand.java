@@ -116,7 +116,11 @@ public final class MessagesCommand extends ClusterCommand {
                     : " " + problem.messageClass() + " from " + problem.sender() + " to " + problem.receiver();
             printText("  " + problem.id() + " " + kindOf(problem) + message + ": " + problem.error());
         }
-        printJson(() -> new JsonLine()
+        printJson(() -> toJson(name, status));
+    }
+
+    static JsonLine toJson(String name, MessageStatus status) {
+        return new JsonLine()
                 .put("group", name)
                 .put("outbox", status.outboxCount())
                 .put("inbox", status.inboxCount())
@@ -125,7 +129,7 @@ public final class MessagesCommand extends ClusterCommand {
                 .put("oldest_ms", status.oldestAge().toMillis())
                 .put(
                         "problems",
-                        status.problems().stream().map(MessagesCommand::toJson).toList()));
+                        status.problems().stream().map(MessagesCommand::toJson).toList());
     }
 
     private static JsonLine toJson(MessageStatus.Problem problem) {

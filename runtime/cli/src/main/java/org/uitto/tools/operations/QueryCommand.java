@@ -2,13 +2,10 @@ package org.uitto.tools.operations;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
@@ -21,7 +18,6 @@ import org.uitto.entity.ViewQuery;
 import org.uitto.entity.internal.rebuild.ExportPage;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.ViewStatus;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.terminal.LineEscaper;
 import org.uitto.tools.terminal.Terminal;
@@ -162,19 +158,8 @@ public final class QueryCommand extends ScanCommand {
 
     /** Returns a line for each version of each view, with the worst status among the replicas. */
     private List<String> viewsOf(ActorSystem<?> system) {
-        Comparator<ViewStatus> health = Comparator.comparing(
-                        (ViewStatus status) -> status.problem().isEmpty())
-                .thenComparing(ViewStatus::builtPercent);
-        List<String> lines = ClusterView.query(Raft.get(system), cluster.timeout()).replicas().stream()
-                .flatMap(replica -> replica.status().views().stream())
+        List<String> lines = ClusterView.query(Raft.get(system), cluster.timeout()).worstViews().stream()
                 .filter(status -> status.entityType().equals(type))
-                .collect(Collectors.toMap(
-                        status -> status.name() + " " + status.version(),
-                        status -> status,
-                        BinaryOperator.minBy(health)))
-                .values()
-                .stream()
-                .sorted(Comparator.comparing(ViewStatus::name).thenComparing(ViewStatus::version))
                 .map(status -> format.isJson() ? StatusJson.view(status).toString() : status.text())
                 .toList();
         if (lines.isEmpty()) {

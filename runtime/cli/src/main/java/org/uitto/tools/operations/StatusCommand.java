@@ -112,16 +112,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
         List<String> warnings = warnings(raft, view);
         warnings.addAll(query.storedOnlyWarnings());
-        new GroupHealthChecks(view)
-                .missingVoters(raft.operations().expectedVoters())
-                .ifPresent(warnings::add);
-        raft.operations()
-                .nodes()
-                .status(view.replies().keySet(), cluster.timeout())
-                .toCompletableFuture()
-                .join()
-                .map(new GroupHealthChecks(view)::placementWarnings)
-                .ifPresent(warnings::addAll);
+        warnings.addAll(placementWarnings(raft, view, cluster.timeout()));
         Optional<BackupStatus> backups = raft.operations()
                 .backups()
                 .status(all.replies().keySet(), cluster.timeout())
@@ -160,8 +151,24 @@ public final class StatusCommand implements Callable<Integer> {
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
+    /** Returns warnings about groups that tolerate too few failures. */
+    static List<String> placementWarnings(Raft raft, ClusterView view, Duration timeout) {
+        List<String> warnings = new ArrayList<>();
+        new GroupHealthChecks(view)
+                .missingVoters(raft.operations().expectedVoters())
+                .ifPresent(warnings::add);
+        raft.operations()
+                .nodes()
+                .status(view.replies().keySet(), timeout)
+                .toCompletableFuture()
+                .join()
+                .map(new GroupHealthChecks(view)::placementWarnings)
+                .ifPresent(warnings::addAll);
+        return warnings;
+    }
+
     /** Checks the entity types in {@code view}, except those with a group without a leader, which is reported anyway. */
-    private static List<String> sliceProblems(Raft raft, ClusterView view, ClusterView all) {
+    static List<String> sliceProblems(Raft raft, ClusterView view, ClusterView all) {
         Set<Optional<String>> leaderless = all.groups().stream()
                 .filter(group -> all.leader(group).isEmpty())
                 .map(group -> SliceOwners.typeOf(group.value()))
@@ -179,7 +186,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     /** Returns the known reasons why nodes do not respond, and warnings about certificates that expire. */
-    private static List<String> warnings(Raft raft, ClusterView view) {
+    static List<String> warnings(Raft raft, ClusterView view) {
         Certificates certificates = raft.operations().certificates();
         List<String> warnings = new ArrayList<>();
         view.unresponsive()

@@ -72,7 +72,7 @@ final class StatusTable {
         return lines;
     }
 
-    private static List<String> incompatibilities(ClusterView view) {
+    static List<String> incompatibilities(ClusterView view) {
         Map<String, List<Replica>> byText = new TreeMap<>();
         for (Replica replica : view.replicas()) {
             replica.status()
@@ -125,13 +125,14 @@ final class StatusTable {
     }
 
     /** Returns the release that introduced a protocol version, or a question mark if it is newer than this tool. */
-    private static String release(int version) {
+    static String release(int version) {
         return switch (version) {
             case 1 -> "0.1";
             case 2 -> "0.2";
             case 3 -> "0.3";
             case 4 -> "0.4";
             case 5 -> "0.5";
+            case 6 -> "0.6";
             default -> "?";
         };
     }

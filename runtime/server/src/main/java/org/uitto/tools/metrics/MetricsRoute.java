@@ -15,6 +15,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +70,14 @@ public final class MetricsRoute {
     public static Route of(ActorSystem<?> system, List<WebAddress> known) {
         MetricsRoute metrics = new MetricsRoute(
                 system,
-                Stream.concat(known.stream().map(WebAddress::host), Stream.of("localhost"))
+                Stream.concat(
+                                known.stream()
+                                        .flatMap(address -> Stream.of(
+                                                address.host(),
+                                                address.publicUrl()
+                                                        .map(URI::getHost)
+                                                        .orElse(address.host()))),
+                                Stream.of("localhost"))
                         .toList());
         return pathEndOrSingleSlash(() -> get(() -> extractHost(metrics::respond)));
     }

@@ -32,15 +32,10 @@ public final class SameOriginFilter {
      * @param pages the allowed origins
      */
     public SameOriginFilter(WebAddress own, List<WebAddress> pages) {
-        this.hosts = new TreeSet<>(own.authorities());
-        this.origins = pages.stream()
-                .flatMap(page -> page.authorities().stream())
-                .map(authority -> "http://" + authority)
-                .collect(Collectors.toCollection(TreeSet::new));
-        String connections = pages.stream()
-                .flatMap(page -> page.authorities().stream())
-                .distinct()
-                .flatMap(authority -> Stream.of("http://" + authority, "ws://" + authority))
+        this.hosts = new TreeSet<>(own.hostHeaders());
+        this.origins = pages.stream().flatMap(WebAddress::origins).collect(Collectors.toCollection(TreeSet::new));
+        String connections = origins.stream()
+                .flatMap(origin -> Stream.of(origin, origin.replaceFirst("http", "ws")))
                 .collect(Collectors.joining(" "));
         this.policy = "default-src 'self'; connect-src 'self' " + connections
                 + "; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -53,14 +48,14 @@ public final class SameOriginFilter {
                 return refused(
                         StatusCodes.MISDIRECTED_REQUEST,
                         "Unknown host " + header(request, "host").orElse("(no host)") + ". This server is " + hosts
-                                + "; see uitto-web.addresses.");
+                                + "; see uitto-web.addresses and, behind a proxy, uitto-web.public-urls.");
             }
             Optional<String> origin = header(request, "origin");
             if (origin.isPresent() && !origins.contains(origin.get())) {
                 return refused(
                         StatusCodes.FORBIDDEN,
                         "Origin " + origin.get() + " is not allowed. The allowed origins are " + origins
-                                + "; see uitto-web.addresses.");
+                                + "; see uitto-web.addresses and, behind a proxy, uitto-web.public-urls.");
             }
             return respondWithHeaders(headers(origin), () -> route);
         });

@@ -2,13 +2,13 @@ package org.uitto.tools.web;
 
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.extractUri;
 import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.pathEnd;
 import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSlash;
 import static org.apache.pekko.http.javadsl.server.Directives.pathSingleSlash;
 import static org.apache.pekko.http.javadsl.server.Directives.redirect;
-import static org.apache.pekko.http.javadsl.server.Directives.redirectToTrailingSlashIfMissing;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +24,7 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -44,14 +45,15 @@ public final class WebFiles {
         for (String name : names) {
             routes.add(path(name, () -> file(SHARED.contains(name) ? "shared" : folder, name)));
         }
-        routes.add(pathEnd(() -> redirectToTrailingSlashIfMissing(StatusCodes.FOUND, () -> index)));
+        // The location is relative, because a reverse proxy has another scheme and host.
+        routes.add(pathEnd(() ->
+                extractUri(uri -> redirect(uri.toRelative().path(uri.path() + "/"), StatusCodes.FOUND))));
         return get(() -> concat(pathSingleSlash(() -> index), routes.toArray(Route[]::new)));
     }
 
     /** Redirects the root path to {@code page}. */
     public static Route redirectRootTo(String page) {
-        return pathEndOrSingleSlash(
-                () -> get(() -> redirect(org.apache.pekko.http.javadsl.model.Uri.create(page), StatusCodes.FOUND)));
+        return pathEndOrSingleSlash(() -> get(() -> redirect(Uri.create(page), StatusCodes.FOUND)));
     }
 
     private static Route file(String folder, String name) {

@@ -3,8 +3,11 @@ package org.uitto.tools.web;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -28,6 +31,7 @@ public record WebSettings(
         List<WebAddress> origins,
         boolean actions) {
     private static final String ADDRESSES = "uitto-web.addresses";
+    private static final String PUBLIC_URLS = "uitto-web.public-urls";
     private static final String BIND_HOST = "uitto-web.bind-hostname";
 
     public WebSettings {
@@ -46,6 +50,16 @@ public record WebSettings(
             String id = ConfigUtil.splitPath(entry.getKey()).get(0);
             addresses.put(id, address(entry.getValue()));
         }
+        if (config.hasPath(PUBLIC_URLS)) {
+            config.getObject(PUBLIC_URLS).forEach((id, url) -> {
+                WebAddress direct = addresses.get(id);
+                if (direct == null) {
+                    throw refusedUrl(
+                            url, "belongs to node " + id + ", which is not in " + ADDRESSES + ". Add it there.");
+                }
+                addresses.put(id, new WebAddress(direct.host(), direct.port(), Optional.of(publicUrl(url))));
+            });
+        }
         return new WebSettings(
                 node,
                 addresses,
@@ -56,12 +70,34 @@ public record WebSettings(
                 config.getBoolean("uitto-web.actions"));
     }
 
+    private static URI publicUrl(ConfigValue value) {
+        String text = String.valueOf(value.unwrapped()).strip().toLowerCase(Locale.ROOT);
+        try {
+            URI url = new URI(text).parseServerAuthority();
+            if (text.matches("https?://[^/?#@]+/?") && url.getPort() != 0 && url.getPort() <= 65535) {
+                int port = url.getPort() == WebAddress.defaultPort(url) ? -1 : url.getPort();
+                return new URI(url.getScheme(), null, url.getHost(), port, null, null, null);
+            }
+        } catch (URISyntaxException e) {
+            // Reported below.
+        }
+        throw refusedUrl(
+                value,
+                "is not a URL without a path. Give each node a host name or port of its own, such as \"https://a.example.com\".");
+    }
+
+    private static SettingsRefused refusedUrl(ConfigValue value, String reason) {
+        return new SettingsRefused(
+                PUBLIC_URLS + " (" + value.origin().description() + "): \"" + value.unwrapped() + "\" " + reason);
+    }
+
     private static WebAddress address(ConfigValue value) {
         String text = String.valueOf(value.unwrapped());
         return WebAddress.parse(text)
                 .orElseThrow(
                         () -> new SettingsRefused("uitto-web (" + value.origin().description() + "): \"" + text
-                                + "\" is not an address. Write host:port, such as \"127.0.0.1:7361\"."));
+                                + "\" is not an address. Write host:port, such as \"127.0.0.1:7361\". The URL of a proxy belongs in "
+                                + PUBLIC_URLS + "."));
     }
 
     /** Returns all allowed origins. */

@@ -6,6 +6,9 @@ import static org.uitto.samples.tickets.Tickets.get;
 import static org.uitto.samples.tickets.Tickets.request;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -88,6 +91,7 @@ class TicketsProcessesTest {
         load.get();
         assertTotals();
 
+        assertConsoleShowsTheData();
         uitto("backup", "all", "monday.uitto", "--timeout", "60");
         killAll();
         Files.move(folder.resolve("data"), folder.resolve("lost"));
@@ -96,6 +100,21 @@ class TicketsProcessesTest {
         startAndAwait("b", "c");
         assertThat(book("c", 0)).as("the first reply").contains("\"free\":" + (SEATS - 1));
         assertTotals();
+    }
+
+    private void assertConsoleShowsTheData() throws IOException, InterruptedException {
+        Process console = Tickets.jar(release, folder, variables, "uitto", "console", "--timeout", "60")
+                .redirectError(folder.resolve("console.log").toFile())
+                .start();
+        processes.put("console", console);
+        URI link = URI.create(console.inputReader().readLine());
+        assertThat(get(link.getPort(), "/")).contains("Uitto console");
+        URLConnection request =
+                link.resolve("/api/entity?type=Show&id=jazz").toURL().openConnection();
+        request.setRequestProperty("Authorization", link.getFragment().replace("secret=", "Bearer "));
+        try (InputStream state = request.getInputStream()) {
+            assertThat(state.readAllBytes()).asString().contains("Oulu");
+        }
     }
 
     private int webPort(String node) {

@@ -92,6 +92,12 @@ public final class EntityExport {
                 }));
     }
 
+    /** Returns the line of one entity in {@link #states}; empty if it does not exist. */
+    public CompletionStage<Optional<String>> state(String entityId) {
+        return client.export(layout -> client.ownerOf(layout, key.sliceOf(entityId)), new States(List.of(entityId)))
+                .thenApply(page -> page.text().lines().findFirst());
+    }
+
     /** Streams one JSON object for each row of a view, which a node writes with the application's classes. The pages have no progress. */
     public Source<ExportPage, ?> rows(Source<ViewRow<StoredValue>, ?> rows) {
         return rows.map(row ->

@@ -154,7 +154,7 @@ final class ExportHandler {
             RestingValue state = form instanceof RestingValue serialized
                     ? serialized
                     : KryoCodec.get(context.system()).rest(form);
-            lines.add(writer -> writer.addState(id, record.sequenceNr(), state));
+            lines.add(writer -> writer.addState(id, record.sequenceNr(), record.times(), state));
             return state.lengthBytes();
         } catch (KryoSerializationException e) {
             lines.add(writer -> writer.addError(id, String.valueOf(e.getMessage())));

@@ -1,9 +1,11 @@
 package org.uitto.entity.internal.rebuild;
 
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serializer;
@@ -77,12 +79,20 @@ final class ExportWriter {
                 .anyMatch(each -> each != KryoSerializable.class && !ClassPathIndex.isLibraryClass(each));
     }
 
-    void addState(String id, long sequenceNr, RestingValue serialized) {
+    void addState(String id, long sequenceNr, long[] times, RestingValue serialized) {
         try {
             Object state = codec.wake(serialized);
             Map<String, Object> line = lineOf(id);
             line.put("sequence_nr", sequenceNr);
             line.put("class", state.getClass().getName());
+            if (times.length > 0) {
+                line.put(
+                        "timers",
+                        IntStream.range(0, times.length / 2)
+                                .mapToObj(timer -> Instant.ofEpochMilli(times[2 * timer + 1]))
+                                .sorted()
+                                .toList());
+            }
             addValue(line, "state", state);
         } catch (KryoSerializationException e) {
             addError(id, String.valueOf(e.getMessage()));

@@ -1,0 +1,99 @@
+package org.uitto.tools.operations;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.Raft;
+import org.uitto.tools.commandline.ApplicationSettings;
+import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.tools.console.ConsoleServer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code console}: serves a read-only web console, as a client of the cluster. */
+@Command(
+        name = "console",
+        description =
+                "Serves a read-only web console on loopback until interrupted, and prints its link. It shows the cluster's health, entities, views and durable messages.")
+public final class ConsoleCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Option(names = "--port", paramLabel = "PORT", description = "The port on 127.0.0.1. Default: a free one.")
+    private int port;
+
+    @Override
+    public Integer call() {
+        if (port < 0 || port > 65535) {
+            throw new ParameterException(spec.commandLine(), "--port: " + port + " must be from 0 to 65535.");
+        } else if (ModuleLayer.boot().findModule("jdk.httpserver").isEmpty()) {
+            throw new SettingsRefused(
+                    "The console needs the module jdk.httpserver, which this Java runtime lacks. Add it with --add-modules.");
+        }
+        return cluster.withSystem(this::serve);
+    }
+
+    private int serve(ActorSystem<?> system) {
+        ConsoleMonitor monitor = new ConsoleMonitor(Raft.get(system), cluster.timeout());
+        ConsoleEntities entities = new ConsoleEntities(system, monitor);
+        JsonLine session = new JsonLine()
+                .put("program", program())
+                .put(
+                        "options",
+                        cluster.configFile()
+                                .map(file -> List.of("--config", file.toString()))
+                                .orElse(List.of()));
+        CountDownLatch terminated = new CountDownLatch(1);
+        system.classicSystem().registerOnTermination((Runnable) terminated::countDown);
+        try (ConsoleServer server = new ConsoleServer(
+                port,
+                Map.of(
+                        "/api/session",
+                        query -> session,
+                        "/api/status",
+                        query -> monitor.status(),
+                        "/api/messages",
+                        query -> monitor.messages(),
+                        "/api/types",
+                        query -> entities.types(),
+                        "/api/ids",
+                        entities::ids,
+                        "/api/entity",
+                        entities::entity,
+                        "/api/events",
+                        entities::events,
+                        "/api/query",
+                        entities::rows))) {
+            spec.commandLine().getOut().println(server.link());
+            spec.commandLine()
+                    .getErr()
+                    .println("Open this link in a browser, and keep it private. Ctrl-C stops the console.");
+            terminated.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return ExitCode.OK;
+    }
+
+    /** Returns the first words of the commands that the pages show. */
+    private List<String> program() {
+        String classPath = System.getProperty("java.class.path", "");
+        if (classPath.isEmpty() || !System.getProperty("sun.java.command", "").startsWith(classPath + " ")) {
+            return List.of("uitto");
+        }
+        boolean isEmbedded = spec.root().userObject() instanceof ApplicationSettings root
+                && root.applicationSettings().isPresent();
+        return isEmbedded ? List.of("java", "-jar", classPath, "uitto") : List.of("java", "-jar", classPath);
+    }
+}

@@ -1,0 +1,164 @@
+package org.uitto.tools.operations;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+import org.uitto.backup.internal.SliceOwners;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityInspection;
+import org.uitto.entity.EntityPage;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.ViewPage;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.internal.rebuild.EntityExport;
+import org.uitto.entity.internal.rebuild.ExportPage;
+import org.uitto.kryo.StoredValue;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.console.ConsoleServer;
+import org.uitto.tools.console.QueryString;
+
+/**
+ * Reads entities and views for the console, one page at a time. The nodes' JSON is passed on as strings, because a browser's parser would round
+ * large numbers and reorder fields. Thread-safe; blocks.
+ */
+final class ConsoleEntities {
+    private static final int PAGE_SIZE = 50;
+
+    /** The events of an entity are found by reading the history of its whole group. */
+    private static final Duration HISTORY_TIME = Duration.ofMinutes(2);
+
+    /** Protects the browser. */
+    private static final int MAX_STATE_CHARS = 16_000_000;
+
+    private final ActorSystem<?> system;
+    private final ClusterSharding sharding;
+    private final ConsoleMonitor monitor;
+    private final Duration timeout;
+
+    ConsoleEntities(ActorSystem<?> system, ConsoleMonitor monitor) {
+        this.system = system;
+        this.sharding = ClusterSharding.get(system);
+        this.monitor = monitor;
+        this.timeout = monitor.readTimeout();
+    }
+
+    /** Counts all types in parallel. One that is unavailable gets an error. */
+    JsonLine types() {
+        ClusterView view = monitor.view();
+        List<CompletableFuture<JsonLine>> types = view.groups().stream()
+                .flatMap(group -> SliceOwners.typeOf(group.value()).stream())
+                .distinct()
+                .sorted()
+                .map(type -> limited(CompletableFuture.completedFuture(type)
+                                .thenCompose(name -> login(keyOf(view, name, ProtocolVersion.FOURTH)))
+                                .thenCompose(EntityExport::count))
+                        .thenApply(count -> new JsonLine().put("count", count))
+                        .exceptionally(failure -> new JsonLine().put("error", ConsoleServer.describe(failure)))
+                        .thenApply(line -> line.put("name", type)))
+                .toList();
+        return new JsonLine()
+                .put("types", types.stream().map(CompletableFuture::join).toList());
+    }
+
+    JsonLine ids(QueryString request) {
+        EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FOURTH);
+        await(login(key));
+        EntityPage page = await(sharding.entityIds(key, request.optional("after"), PAGE_SIZE, timeout));
+        return new JsonLine().put("ids", page.entityIds()).put("next", page.next());
+    }
+
+    JsonLine entity(QueryString request) {
+        EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FIFTH);
+        Optional<String> line = await(EntityInspection.exportOf(system, key).state(request.required("id")));
+        if (line.orElse("").length() > MAX_STATE_CHARS) {
+            throw new IllegalStateException(
+                    "The state is too large for a browser. Read it with \"uitto export " + key.name() + "\".");
+        }
+        return new JsonLine().put("json", line);
+    }
+
+    JsonLine events(QueryString request) {
+        String skip = request.optional("skip").orElse("0");
+        if (!skip.matches("\\d{1,15}")) {
+            throw new IllegalArgumentException(
+                    "The parameter \"skip\" must be a number of events, but is \"" + skip + "\".");
+        }
+        long first = Long.parseLong(skip);
+        List<String> lines = collect(
+                EntityInspection.of(system, keyOf(request, ProtocolVersion.FOURTH))
+                        .events(request.required("id"))
+                        .drop(first)
+                        .take(PAGE_SIZE + 1L),
+                timeout.plus(HISTORY_TIME));
+        return new JsonLine()
+                .put("lines", lines.stream().limit(PAGE_SIZE).toList())
+                .put("next", lines.size() > PAGE_SIZE ? first + PAGE_SIZE : null);
+    }
+
+    JsonLine rows(QueryString request) {
+        EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FIFTH);
+        EntityExport export = await(login(key));
+        ViewQuery<StoredValue> all = sharding.query(key, request.required("view"), timeout)
+                .toCompletableFuture()
+                .join();
+        ViewPage<StoredValue> page = select(all, request)
+                .page(PAGE_SIZE, request.optional("cursor"), timeout)
+                .toCompletableFuture()
+                .join();
+        return new JsonLine()
+                .put("lines", collect(export.rows(Source.from(page.rows())).mapConcat(ExportPage::lines), timeout))
+                .put("next", page.next());
+    }
+
+    private ViewQuery<StoredValue> select(ViewQuery<StoredValue> all, QueryString request) {
+        KeyParser parser = new KeyParser(all, timeout);
+        @Nullable Object[] prefix = parser.parse(new Object[0], request.all("prefix"));
+        List<String> from = request.all("from");
+        List<String> to = request.all("to");
+        ViewQuery<StoredValue> query = all.prefix(prefix);
+        query = from.isEmpty() ? query : query.from(parser.parse(prefix, from));
+        query = to.isEmpty() ? query : query.to(parser.parse(prefix, to));
+        return request.optional("descending").isPresent() ? query.descending() : query;
+    }
+
+    private EntityTypeKey<?> keyOf(QueryString request, int version) {
+        return keyOf(monitor.view(), request.required("type"), version);
+    }
+
+    private static EntityTypeKey<?> keyOf(ClusterView view, String type, int version) {
+        EntityTypeKey<?> key = EntityTypeKey.create(Object.class, type);
+        ClusterOptions.refusal(view, key, version).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
+        return key;
+    }
+
+    /** Fails if the nodes require an operator's certificate, and the console has none. */
+    private CompletionStage<EntityExport> login(EntityTypeKey<?> key) {
+        EntityExport export = EntityInspection.exportOf(system, key);
+        return export.login().thenApply(accepted -> export);
+    }
+
+    private List<String> collect(Source<String, ?> lines, Duration limit) {
+        return lines.completionTimeout(limit)
+                .runWith(Sink.seq(), system)
+                .toCompletableFuture()
+                .join();
+    }
+
+    private <T> T await(CompletionStage<T> stage) {
+        return limited(stage).join();
+    }
+
+    private <T> CompletableFuture<T> limited(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

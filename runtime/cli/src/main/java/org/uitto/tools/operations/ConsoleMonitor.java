@@ -1,0 +1,171 @@
+package org.uitto.tools.operations;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.uitto.DurableMessages;
+import org.uitto.Raft;
+import org.uitto.backup.BackupStatus;
+import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.MessageStatus;
+import org.uitto.tools.commandline.DaemonThreads;
+import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.console.ConsoleServer;
+import org.uitto.tools.operations.Finding.Kind;
+
+/** Samples the health of a cluster while a page of the console asks for it. All pages share the samples. Thread-safe; blocks. */
+final class ConsoleMonitor {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** A younger sample is served at once, so that an unreachable node delays no page. */
+    private static final Duration MAX_AGE = Duration.ofSeconds(15);
+
+    /** Longer than that of the status, because it takes a request for each group. */
+    private static final Duration MESSAGES_INTERVAL = Duration.ofSeconds(15);
+
+    private static final int MESSAGES_PER_KIND = 20;
+
+    /** The same as in the alert on the age of backups. */
+    private static final Duration BACKUP_TOLERANCE = Duration.ofMinutes(5);
+
+    private record Sample(TimestampedClusterView cluster, JsonLine json, long nanos) {}
+
+    private record Backlog(List<JsonLine> groups, List<Finding> findings, long nanos) {}
+
+    private final Raft raft;
+    private final Duration timeout;
+    private final ClusterStatusQuery query;
+    private @Nullable CompletableFuture<Sample> sampling;
+    private volatile @Nullable Sample latest;
+    private volatile @Nullable Backlog latestBacklog;
+
+    ConsoleMonitor(Raft raft, Duration timeout) {
+        this.raft = raft;
+        this.timeout = timeout;
+        this.query = ClusterStatusQuery.of(raft);
+    }
+
+    /** Returns the timeout of a read, which may have to find a leader and log in first. */
+    Duration readTimeout() {
+        return timeout.multipliedBy(3);
+    }
+
+    /** Returns a recent view of the cluster; throws an {@link IllegalStateException} if no node responds. */
+    ClusterView view() {
+        ClusterView view = recent().join().cluster().view();
+        if (view.replies().isEmpty()) {
+            throw new IllegalStateException("No node responds at " + view.unresponsiveAddresses() + ".");
+        }
+        return view;
+    }
+
+    JsonLine status() {
+        Sample sample = recent().join();
+        return new JsonLine().put("age_ms", since(sample.nanos()).toMillis()).put("cluster", sample.json());
+    }
+
+    JsonLine messages() {
+        return new JsonLine().put("groups", readBacklog(view()).groups()).put("limit", MESSAGES_PER_KIND);
+    }
+
+    private synchronized CompletableFuture<Sample> recent() {
+        Sample known = latest;
+        Duration age = known == null ? MAX_AGE : since(known.nanos());
+        if (sampling == null || (sampling.isDone() && age.compareTo(INTERVAL) >= 0)) {
+            sampling = CompletableFuture.supplyAsync(this::sample, task -> DaemonThreads.start("console-sample", task));
+        }
+        return known != null && age.compareTo(MAX_AGE) < 0 ? CompletableFuture.completedFuture(known) : sampling;
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+
+    private Sample sample() {
+        TimestampedClusterView now = query.sample(contact -> timeout);
+        long nanos = System.nanoTime();
+        ClusterView view = now.view();
+        List<Finding> findings = new ArrayList<>(view.findings());
+        findings.addAll(Kind.SLICE_OWNER.ofAll(StatusCommand.sliceProblems(raft, view, view)));
+        findings.addAll(Kind.CONNECTION.ofAll(StatusCommand.warnings(raft, view)));
+        findings.addAll(Kind.PLACEMENT.ofAll(StatusCommand.placementWarnings(raft, view, timeout)));
+        Optional<BackupStatus> backups = raft.operations()
+                .backups()
+                .status(view.replies().keySet(), timeout)
+                .toCompletableFuture()
+                .join();
+        backups.ifPresent(status -> findings.addAll(Kind.BACKUP.ofAll(backupWarnings(status))));
+        Backlog backlog = latestBacklog;
+        if (backlog == null || since(backlog.nanos()).compareTo(MESSAGES_INTERVAL) >= 0) {
+            backlog = readBacklog(view);
+        }
+        findings.addAll(backlog.findings());
+        Sample before = latest;
+        TimestampedClusterView earlier =
+                before != null && since(before.nanos()).compareTo(MAX_AGE) < 0 ? before.cluster() : now;
+        JsonLine json = new ConsoleOverview(view)
+                .toJson(findings, GroupRates.of(now, earlier), backups)
+                .put("connections", raft.operations().connections().text());
+        Sample sample = new Sample(now, json, nanos);
+        latest = sample;
+        return sample;
+    }
+
+    private static List<String> backupWarnings(BackupStatus status) {
+        List<String> warnings = new ArrayList<>(BackupText.warnings(status));
+        if (status.age().compareTo(status.interval().multipliedBy(2).plus(BACKUP_TOLERANCE)) > 0) {
+            warnings.add(BackupText.status(status));
+        }
+        return warnings;
+    }
+
+    /** Lists the problems only if there may be any, because that request opens a session. */
+    private CompletableFuture<MessageStatus> backlogOf(String group) {
+        DurableMessages messages = raft.operations().messages();
+        return messages.status(group, readTimeout())
+                .thenCompose(status -> status.outboxCount() + status.inboxCount() + status.gapCount() == 0
+                        ? CompletableFuture.completedFuture(status)
+                        : messages.list(group, MESSAGES_PER_KIND, readTimeout()))
+                .toCompletableFuture();
+    }
+
+    private Backlog readBacklog(ClusterView view) {
+        List<JsonLine> groups = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>();
+        Map<String, CompletableFuture<MessageStatus>> replies = new TreeMap<>();
+        for (GroupId group : view.groups()) {
+            if (view.leader(group).isEmpty()) {
+                groups.add(new JsonLine().put("group", group).put("error", "It has no leader."));
+            } else if (UpgradePlan.agreedVersion(view, group) >= ProtocolVersion.FOURTH) {
+                replies.put(group.value(), backlogOf(group.value()));
+            }
+        }
+        replies.forEach((group, reply) -> {
+            try {
+                MessageStatus status = reply.join();
+                groups.add(MessagesCommand.toJson(group, status));
+                if (status.parkedCount() + status.gapCount() > 0) {
+                    findings.add(Kind.PARKED_MESSAGE.of(group + ": " + status.parkedCount() + " parked"
+                            + (status.gapCount() == 0 ? "" : ", gaps: " + status.gapCount())));
+                } else if (!status.problems().isEmpty()) {
+                    findings.add(Kind.DELAYED_MESSAGE.of(
+                            group + ": " + status.problems().get(0).error()));
+                }
+            } catch (CompletionException e) {
+                groups.add(new JsonLine().put("group", group).put("error", ConsoleServer.describe(e)));
+                findings.add(
+                        Kind.UNCHECKED.of("The messages of " + group + " are unknown: " + ConsoleServer.describe(e)));
+            }
+        });
+        Backlog backlog = new Backlog(groups, findings, System.nanoTime());
+        latestBacklog = backlog;
+        return backlog;
+    }
+}

@@ -1,0 +1,174 @@
+package org.uitto.tools.operations;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.uitto.backup.BackupStatus;
+import org.uitto.backup.internal.SliceOwners;
+import org.uitto.log.NodeId;
+import org.uitto.role.PeerStatus;
+import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.operations.ClusterView.Replica;
+import org.uitto.tools.operations.Finding.Kind;
+
+/** Summarizes a cluster's status for the console. */
+record ConsoleOverview(ClusterView view) {
+    private static final int MAX_DETAILS = 100;
+
+    JsonLine toJson(List<Finding> findings, List<GroupRates> groups, Optional<BackupStatus> backups) {
+        Map<Kind, List<Finding>> byKind = Stream.concat(findings.stream(), releaseFindings().stream())
+                .distinct()
+                .collect(groupingBy(Finding::kind, TreeMap::new, toList()));
+        return new JsonLine()
+                .put(
+                        "findings",
+                        byKind.values().stream()
+                                .map(ConsoleOverview::findingsOfKind)
+                                .toList())
+                .put("nodes", nodes())
+                .put("groups", groups.stream().map(this::group).toList())
+                .put("views", views())
+                .put(
+                        "failed_count",
+                        view.byGroup().values().stream()
+                                .mapToInt(replicas -> replicas.stream()
+                                        .mapToInt(replica -> replica.status()
+                                                .failedEntities()
+                                                .count())
+                                        .max()
+                                        .orElse(0))
+                                .sum())
+                .put("failed", failedEntities())
+                .put(
+                        "backup",
+                        backups.map(status -> new JsonLine()
+                                .put(
+                                        "age_ms",
+                                        status.lastPoint()
+                                                .map(point -> status.age().toMillis()))));
+    }
+
+    private static JsonLine findingsOfKind(List<Finding> findings) {
+        Kind kind = findings.get(0).kind();
+        return new JsonLine()
+                .put("kind", StatusTable.kebabCase(kind))
+                .put("severity", StatusTable.kebabCase(kind.severity))
+                .put("title", kind.title)
+                .put("remedy", kind.remedy)
+                .put("command", kind.command)
+                .put("count", findings.size())
+                .put(
+                        "details",
+                        findings.stream().limit(MAX_DETAILS).map(Finding::text).toList());
+    }
+
+    private List<Finding> releaseFindings() {
+        List<Finding> findings = new ArrayList<>(Kind.INCOMPATIBLE_RELEASE.ofAll(StatusTable.incompatibilities(view)));
+        UpgradePlan upgrade = UpgradePlan.of(view);
+        if (!upgrade.pending().isEmpty() && upgrade.blockers().isEmpty()) {
+            findings.add(Kind.UPGRADE.of("All nodes support version " + upgrade.version()
+                    + ". Groups that do not use it yet: " + upgrade.pending().size() + "."));
+        }
+        for (Replica replica : view.replicas()) {
+            String node = "Node " + replica.node();
+            int version = replica.status().group().version();
+            if (version < upgrade.version()) {
+                findings.add(Kind.ROLLOUT.of(node + " still runs Uitto " + StatusTable.release(version) + "."));
+            }
+            if (replica.status().release().isChecking()) {
+                findings.add(Kind.ROLLOUT.of(node + " is checking its release against the stored data."));
+            }
+            replica.status().views().stream()
+                    .filter(status -> status.builtPercent() < 100)
+                    .forEach(status -> findings.add(Kind.ROLLOUT.of(
+                            node + " is building view " + status.name() + " of " + status.entityType() + ".")));
+        }
+        findings.addAll(Kind.ADVICE.ofAll(view.advice()));
+        findings.addAll(Kind.ADVICE.ofAll(StatusTable.oldVersions(view)));
+        return findings;
+    }
+
+    private List<JsonLine> nodes() {
+        Map<String, NodeId> ids = new TreeMap<>();
+        view.groups().stream()
+                .flatMap(group -> view.members(group).stream())
+                .forEach(known -> known.members()
+                        .forEach((id, member) -> member.contact().ifPresent(address -> ids.put(address, id))));
+        view.replicas().forEach(replica -> ids.put(replica.contact(), replica.node()));
+        Map<String, List<Replica>> byAddress = view.replicas().stream().collect(groupingBy(Replica::contact));
+        return Stream.concat(view.replies().keySet().stream(), view.unresponsive().stream())
+                .sorted(Comparator.comparing(address -> String.valueOf(ids.get(address))))
+                .map(address -> node(address, byAddress.getOrDefault(address, List.of()))
+                        .put("id", ids.get(address)))
+                .toList();
+    }
+
+    private JsonLine node(String address, List<Replica> replicas) {
+        return new JsonLine()
+                .put("address", address)
+                .put("up", view.replies().containsKey(address))
+                .put(
+                        "release",
+                        replicas.stream()
+                                .findFirst()
+                                .map(replica -> StatusTable.release(
+                                        replica.status().group().version())))
+                .put("replicas", replicas.size())
+                .put(
+                        "leaders",
+                        replicas.stream()
+                                .filter(replica -> view.leader(replica.group()).equals(Optional.of(replica)))
+                                .count())
+                .put(
+                        "lag",
+                        replicas.stream()
+                                .flatMap(replica -> view.asSeenByLeader(replica).stream())
+                                .filter(PeerStatus::isMatchKnown)
+                                .map(PeerStatus::lagEntries)
+                                .max(Comparator.naturalOrder()));
+    }
+
+    private JsonLine group(GroupRates rates) {
+        return new JsonLine()
+                .put("name", rates.group())
+                .put("type", SliceOwners.typeOf(rates.group().value()))
+                .put("leader", rates.leader().map(Replica::node))
+                .put("voters", view.members(rates.group()).map(known -> known.voters()))
+                .put("writes", rates.writesPerSecond())
+                .put("lag", rates.slowest().map(PeerStatus::lagEntries))
+                .put("problems", rates.problems());
+    }
+
+    private List<JsonLine> views() {
+        return view.worstViews().stream()
+                .map(status -> StatusJson.view(status).put("type", status.entityType()))
+                .toList();
+    }
+
+    /** Names each entity once, although several replicas report it. */
+    private List<JsonLine> failedEntities() {
+        Map<String, JsonLine> failed = new LinkedHashMap<>();
+        for (Replica replica : view.replicas()) {
+            replica.status()
+                    .failedEntities()
+                    .named()
+                    .forEach(failure -> failed.putIfAbsent(
+                            replica.group() + "/" + failure.entityId(),
+                            new JsonLine()
+                                    .put(
+                                            "type",
+                                            SliceOwners.typeOf(replica.group().value()))
+                                    .put("id", failure.entityId())
+                                    .put("error", failure.error())));
+        }
+        return failed.values().stream().limit(MAX_DETAILS).toList();
+    }
+}

@@ -1,0 +1,87 @@
+// The pages of entity types, of their ids, and of one entity.
+import {get, parameters, url} from './api.js';
+import {command} from './commands.js';
+import {
+  card, className, duration, element, empty, entityLink, error, form, heading, later, link, muted, number, pager, table, typeLink,
+} from './elements.js';
+import {fieldsOf, tree, valuesOf} from './json.js';
+import {viewLink} from './views.js';
+
+const type = parameters.get('type') ?? '';
+const id = parameters.get('id') ?? '';
+
+function goToId(name) {
+  return form('/entity', {type: name},
+    element('input.field', {name: 'id', required: true, placeholder: 'Entity id', 'aria-label': `Id of an entity of ${name}`}),
+    element('button.button', 'Open'));
+}
+
+export function typesPage() {
+  return [heading('Entities'), card(null, later(Promise.all([get('types'), get('status')]), ([{types}, {cluster}]) => types.length === 0
+    ? empty('This cluster has no entity types. An application adds them with ClusterSharding.init.')
+    : table(['Type', '#Entities', '#Groups', 'Views', 'Go to an id'], types.map(({name, count, error: reason}) => [
+      element('strong', typeLink(name)), reason ? error(reason) : number(count), cluster.groups.filter(group => group.type === name).length,
+      [...new Set(cluster.views.filter(view => view.type === name).map(view => view.name))].map((view, index) => [index > 0 && ', ', viewLink(name, view)]),
+      goToId(name)]))))];
+}
+
+export function idsPage() {
+  return [
+    heading(type, link('/types', 'Entities')),
+    card(null, goToId(type), later(get('ids', {type, after: parameters.get('after')}), ({ids, next}) => [
+      ids.length === 0 ? empty('No entities.') : [
+        element('ul.ids', ids.map(each => element('li', entityLink(type, each)))),
+        muted('Ids are ordered by their hash. To search or sort, use a view.')],
+      pager('after', next)])),
+    card('Commands', command('List all ids', ['ids', type]), command('Export all states', ['export', type])),
+  ];
+}
+
+export function entityPage() {
+  const showsEvents = parameters.has('events');
+  const tab = (text, events, isCurrent) => element('a', {href: url('/entity', {type, id, events}), 'aria-current': isCurrent && 'page'}, text);
+  return [
+    heading(id, link('/types', 'Entities'), typeLink(type)),
+    element('nav.tabs', {'aria-label': 'Entity'}, tab('State', null, !showsEvents), tab('Events', 'on', showsEvents)),
+    showsEvents ? [
+      card(null, later(get('events', {type, id, skip: parameters.get('skip')}), events)),
+      card('Commands', command('Print all events', ['entity', type, id], ['--events'])),
+    ] : later(get('entity', {type, id}), state),
+  ];
+}
+
+function state({json}) {
+  if (json === null) return card(null, empty('This entity does not exist. Ids are case-sensitive, and spaces count.'), goToId(type));
+  const entity = fieldsOf(json);
+  const timers = valuesOf(entity.timers).map(each => JSON.parse(each));
+  return [
+    entity.error ? card('This entity has failed', error(JSON.parse(entity.error))) : element('div.columns',
+      card('State', tree(entity.state, 3)),
+      element('div.stack',
+        card('Details', element('dl.facts',
+          element('dt', 'Class'), element('dd', className(JSON.parse(entity.class))),
+          element('dt', 'Sequence number'), element('dd', entity.sequence_nr))),
+        card('Timers', timers.length === 0 ? muted('None.') : element('dl.facts', timers.map(timer))))),
+    card('Commands',
+      command('Print the state', ['entity', type, id]),
+      command('Rebuild from events', ['rebuild', type, id]),
+      muted('A command that changes data only shows what it would do, until you add --yes.')),
+  ];
+}
+
+function timer(deadline) {
+  const remaining = Date.parse(deadline) - Date.now();
+  const relative = Number.isNaN(remaining) ? 'never' : remaining > 0 ? `in ${duration(remaining)}` : 'due';
+  return [element('dt', element('time', deadline)), element('dd', relative)];
+}
+
+function events({lines, next}) {
+  const rows = lines.map(line => {
+    const {kind, time, class: name, tags = []} = JSON.parse(line);
+    const exact = fieldsOf(line);
+    return [exact.sequence_nr, element('time', time), [name && className(name), kind !== 'event' && muted(` ${kind}`)],
+      kind === 'gap' ? muted('Events are missing here, because they are not retained (uitto.events.keep).') : exact[kind] && tree(exact[kind], 0),
+      tags.join(', ')];
+  });
+  return [rows.length === 0 ? empty('No events.') : table(['#Number', 'Time', 'Event', 'Content', 'Tags'], rows), pager('skip', next)];
+}

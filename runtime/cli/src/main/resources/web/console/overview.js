@@ -1,0 +1,77 @@
+// The first page: whether all is well, and otherwise what to do.
+import {url} from './api.js';
+import {command} from './commands.js';
+import {badge, card, duration, element, entityLink, link, muted, number, plural, table} from './elements.js';
+import {isReady} from './views.js';
+
+const SHOWN_DETAILS = 4;
+const SHOWN_GROUPS = 12;
+const PAGES = {'parked-message': 'messages', 'delayed-message': 'messages', 'failed-view': 'views'};
+
+export function verdictOf({findings}) {
+  for (const severity of ['problem', 'warning']) {
+    const count = findings.filter(finding => finding.severity === severity).length;
+    if (count > 0) return {severity, text: plural(count, severity), title: `${plural(count, severity)} ${count === 1 ? 'needs' : 'need'} attention`};
+  }
+  return {severity: 'good', text: 'Healthy', title: 'All is well'};
+}
+
+export function overviewPage(cluster) {
+  const {severity, title} = verdictOf(cluster);
+  document.title = `${title} · Uitto console`;
+  return [
+    element(`div.verdict.${severity}`, element('h1', title), muted(`Connected by ${cluster.connections}`)),
+    tiles(cluster),
+    element('div.findings', cluster.findings.map(each => finding(each, cluster))),
+    card('Nodes', table(['Node', 'Status', 'Address', 'Uitto', '#Replicas', '#Leaders', '#Lag in entries'], cluster.nodes.map(node => [
+      element('strong', node.id ?? 'unknown'), node.up ? badge('good', 'Up') : badge('problem', 'Unreachable'), node.address,
+      node.release ?? '–', ...[node.replicas, node.leaders, node.lag].map(value => number(node.up ? value : null))]))),
+    cluster.groups.length > 0 && card('Groups', shortened(cluster.groups.toSorted(unhealthyFirst), SHOWN_GROUPS, groupTable)),
+  ];
+}
+
+const unhealthyFirst = (a, b) => b.problems.length - a.problems.length
+  || (a.type ?? '').localeCompare(b.type ?? '') || a.name.localeCompare(b.name, 'en', {numeric: true});
+
+function groupTable(groups) {
+  return table(['Group', 'Status', 'Leader', 'Voters', '#Entries per second', '#Lag in entries'], groups.map(group => [
+    group.type ? link(url('/ids', {type: group.type}), group.name) : group.name,
+    group.problems.length ? badge(group.leader ? 'warning' : 'problem', group.problems.join(', ')) : badge('good', 'Available'),
+    group.leader ?? '–', group.voters?.join(', '), number(group.writes), number(group.lag)]));
+}
+
+function tiles({nodes, groups, views, backup, findings, failed_count: failedCount}) {
+  const isKnown = nodes.some(node => node.up);
+  const tile = (label, value, isBad) => element(isBad ? 'div.card.bad' : 'div.card', element('dt', label), element('dd.number', isKnown || isBad ? value : '–'));
+  const share = (label, all, isGood) => tile(label, all.length ? `${all.filter(isGood).length} of ${all.length}` : 'None', !all.every(isGood));
+  const backupAge = backup && (backup.age_ms === null ? 'None yet' : `${duration(backup.age_ms)} ago`);
+  return element('dl.tiles',
+    share('Nodes up', nodes, node => node.up),
+    share('Groups with a leader', groups, group => group.leader),
+    tile('Failed entities', number(failedCount), failedCount > 0),
+    share('Views ready', views, isReady),
+    tile('Continuous backup', backupAge ?? 'Off', findings.some(({kind}) => kind === 'backup')));
+}
+
+/** Returns the lines of a finding, and how many there are in total. An entity or a view gets one line, not one for each replica. */
+function linesOf({kind, details, count}, {failed, failed_count: failedCount, views}) {
+  if (kind === 'failed-entity') return [failed.map(({type, id, error}) => [`${type} `, entityLink(type, id), `: ${error}`]), failedCount];
+  if (kind !== 'failed-view') return [details, count];
+  const lines = views.filter(view => view.problem).map(view => `${view.name} of ${view.type} ${view.problem}.`);
+  return [lines, lines.length];
+}
+
+function finding(found, cluster) {
+  const {kind, severity, title, remedy, command: words} = found;
+  const [lines, total] = linesOf(found, cluster);
+  const all = total > lines.length ? [...lines, `${number(total - lines.length)} more are not listed.`] : lines;
+  return element(`section.card.finding.${severity}`, {'data-kind': kind},
+    element('h2', title, ' ', badge(severity, severity)),
+    shortened(all, SHOWN_DETAILS, some => element('ul', some.map(line => element('li', line)))),
+    element('p.muted', remedy, ' ', PAGES[kind] && link(`/${PAGES[kind]}`, `Show the ${PAGES[kind]}`)),
+    words && command('Next step', words.split(' ')));
+}
+
+function shortened(all, limit, render) {
+  return [render(all.slice(0, limit)), all.length > limit && element('details', element('summary', `${all.length - limit} more`), render(all.slice(limit)))];
+}

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.LoggerFactory;
 import org.uitto.backup.BackupSummary.Contents;
 import org.uitto.backup.BackupSummary.Ending;
 import org.uitto.backup.EntityLayoutReader.Layout;
@@ -128,6 +129,9 @@ final class BackupJob {
         Selection groups = selector.select(request.actors(), previous);
         unresponsive.clear();
         unresponsive.addAll(groups.census().unresponsive());
+        if (request.actors().isEmpty() && plan.flatMap(PointPlan::base).isEmpty()) {
+            GroupSelector.unlistedWarning(groups.census()).ifPresent(LoggerFactory.getLogger(Backups.class)::warn);
+        }
         return groups;
     }
 

@@ -12,12 +12,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.uitto.backup.BackupSummary.Contents;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.census.Census;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.Presence;
 import org.uitto.internal.census.Retry;
+import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.platform.Platform;
 
@@ -86,6 +88,17 @@ final class GroupSelector {
                     + ", or not all initial members do yet. Known groups: " + all.copied() + ".");
         }
         return named.isEmpty() ? all : new Selection(named, new TreeMap<>(), all.census());
+    }
+
+    /** Returns a warning if a node may store groups that it cannot report. A refusal would leave such a cluster without any backup. */
+    static Optional<String> unlistedWarning(Census census) {
+        return census.responsive().stream()
+                .flatMap(node -> Stream.of(Uncertainty.OLD_VERSION, Uncertainty.JOURNAL_CANNOT_LIST)
+                        .filter(node.others()::isUnknownBecause)
+                        .map(reason -> reason.describe(node.address())))
+                .findFirst()
+                .map(reason -> reason + ", so this backup may lack a type that is stored but does not run."
+                        + " Check that \"restore --verify\" lists all your types.");
     }
 
     /** Returns whether a group is loading a log that may turn out to be empty. */

@@ -53,6 +53,20 @@ class PageLinksTest {
     }
 
     @Test
+    void theIndexListsEveryPage() throws IOException {
+        Path docs = TOP.resolve("docs");
+        Path index = docs.resolve("README.md");
+        List<Path> unlisted = new ArrayList<>(Block.pages());
+
+        // The mechanisms have an index of their own.
+        unlisted.removeIf(page -> !page.startsWith(docs) || page.startsWith(docs.resolve("internals/mechanisms")));
+        unlisted.remove(index);
+        linksIn(textOf(index)).forEach(link -> unlisted.remove(docs.resolve(link.group(1))));
+
+        assertEquals(List.of(), unlisted, "Add these pages to docs/README.md");
+    }
+
+    @Test
     void findsLinksOnlyOutsideCodeSpans() {
         String text = "`Kit[A](system)`, [`status`](a.md#b), `wrapped[A](x)\n[B](y)` and a stray `\n\n[c](c.md) `d`";
 

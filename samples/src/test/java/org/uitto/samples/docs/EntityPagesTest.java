@@ -28,11 +28,11 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
+import org.uitto.internal.testing.OneNode;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.state.CommandHandler;
 import org.uitto.replicated.state.DurableStateBehavior;
 import org.uitto.samples.docs.ReadmeTest.Wallet;
-import org.uitto.internal.testing.OneNode;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** Runs examples of docs/guide/entities.md and docs/guide/events.md. */
@@ -61,7 +61,8 @@ class EntityPagesTest {
 
         @Override
         public CommandHandler<Save, State> commandHandler() {
-            return (state, save) -> Effect().persist(new State(save.text())).thenReply(save.replyTo(), after -> Done.done());
+            return (state, save) ->
+                    Effect().persist(new State(save.text())).thenReply(save.replyTo(), after -> Done.done());
         }
 
         @Override
@@ -128,7 +129,8 @@ class EntityPagesTest {
     }
 
     private void deposit(String id, long cents) {
-        join(sharding.entityRefFor(Wallet.KEY, id).<Wallet.Balance>ask(replyTo -> new Wallet.Deposit(cents, replyTo), TIMEOUT));
+        join(sharding.entityRefFor(Wallet.KEY, id)
+                .<Wallet.Balance>ask(replyTo -> new Wallet.Deposit(cents, replyTo), TIMEOUT));
     }
 
     private static <T> T join(CompletionStage<T> stage) {

@@ -38,6 +38,7 @@ class PageCodeTest {
                     "samples",
                     "runtime/server",
                     "runtime/cli",
+                    "runtime/rocksdb",
                     "samples/redis",
                     "samples/etcd",
                     "samples/examples",

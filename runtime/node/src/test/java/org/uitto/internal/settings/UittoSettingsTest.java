@@ -51,7 +51,7 @@ class UittoSettingsTest {
     void acceptsOnlyKnownInitialVersions() throws IOException {
         String path = "uitto.raft.initial-protocol-version";
         assertEquals(2, UittoSettings.of(config(path + " = 2"), "system").initialVersion());
-        for (String wrong : List.of("0", "6", "0.3", "latest")) {
+        for (String wrong : List.of("0", "7", "0.3", "latest")) {
             assertRefused(
                     path + " = " + wrong,
                     path + " ($FILE: 5): \"" + wrong

@@ -418,23 +418,50 @@ class ExportCommandTest {
                 List.of(uuid.toString(), "1970-01-01"),
                 column(query("mixed --from " + uuid + " --until PT1H"), "/key/0"));
         assertEquals(List.of("note-1"), column(query("by-text --prefix \"<\\u000a\\\"\""), "/id"));
-        for (String time : List.of("\"1970-01-01T00:19:00Z\"", "1970-01-01T01:19+01:00", "1970-01-01T00:19Z[UTC]")) {
+        for (String time : List.of(
+                "\"1970-01-01T00:19:00Z\"", "1970-01-01T01:19+01:00", "1970-01-01T00:19Z[UTC]", "19700101-001900")) {
             assertEquals(
                     "60\n",
                     query("by-text --count --prefix 007 --from " + time + " --to " + Instant.MAX)
                             .out());
         }
 
+        assertEquals(
+                "60\n",
+                run(
+                                "query",
+                                "Note",
+                                "by-text",
+                                "--count",
+                                "--prefix",
+                                "007",
+                                "--from",
+                                "1970-01-01 02:19 +02:00",
+                                "--to",
+                                "now")
+                        .out());
+
         Map.of(
-                        "by-text --prefix \"a\"b\"", "2 .*must be a JSON string.*",
-                        "by-text --prefix \ufffd", "2 .*locale.*",
+                        "by-text --prefix \"a\"b\"",
+                        "2 .*must be a JSON string.*",
+                        "by-text --prefix \ufffd",
+                        "2 .*locale.*",
                         "by-text --prefix 007 --from yesterday",
-                                "2 .*Part 2 .* such as 1970-01-01T00:00:00Z.*yesterday.*",
-                        "by-text --prefix 7", "0 No row matches.*007.*",
-                        "by-text --from 1 --after 2", "2 .*--from or --after.*",
-                        "by-text --limit 0", "2 .*--limit.*",
-                        "--count", "2 .*VIEW.*",
-                        "by-name", "1 .*do not have view by-name.*by-text.*")
+                        "2 .*Part 2 .* such as 1970-01-01T00:00:00Z.*yesterday.*",
+                        "by-text --prefix 7",
+                        "0 No row matches.*007.*",
+                        "by-text --from 1 --after 2",
+                        "2 .*--from or --after.*",
+                        "mixed --from 1970-01-01 00:00",
+                        "2 .*have no part 2.*00:00.*",
+                        "by-text --prefix 007 --until 2h",
+                        "2 .*needs .ago.*",
+                        "by-text --limit 0",
+                        "2 .*--limit.*",
+                        "--count",
+                        "2 .*VIEW.*",
+                        "by-name",
+                        "1 .*do not have view by-name.*by-text.*")
                 .forEach((arguments, expected) -> {
                     CommandRun run = query(arguments);
                     assertEquals("", run.out());

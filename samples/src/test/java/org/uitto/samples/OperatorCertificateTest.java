@@ -313,6 +313,11 @@ class OperatorCertificateTest {
         String denied = assertThrows(CompletionException.class, () -> joined(ofClient.state("anna")))
                 .toString();
 
+        String notRepaired = assertThrows(
+                        CompletionException.class,
+                        () -> joined(ofClient.repairs().repair("anna", Optional.empty(), Optional.of("0"))))
+                .toString();
+        assertTrue(notRepaired.contains(NEEDS), notRepaired);
         assertTrue(denied.contains(NEEDS), denied);
         assertEquals(
                 Optional.of("{\"street\":\"Mill Road\"}"),

@@ -42,6 +42,16 @@ public final class EntityInspection {
     }
 
     /**
+     * Returns the client that repairs entities of this type. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public RebuildClient repairs() {
+        return client;
+    }
+
+    /**
      * Returns the committed state on the entity's leader; empty if the entity does not exist.
      *
      * @return fails with an {@link IllegalStateException} if the entity has failed

@@ -93,6 +93,8 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(RebuildCommand.EventRange.class, 892);
         registrations.register(RebuildCommand.Chunk.class, 893);
         registrations.register(RebuildCommand.Rows.class, 894);
+        registrations.register(RebuildCommand.Repair.class, 895);
+        registrations.register(RebuildCommand.RepairReply.class, 896);
         registrations.register(
                 entityRefClass(),
                 499,

@@ -15,6 +15,7 @@ import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.host.EntityCommands;
 import org.uitto.entity.internal.rebuild.EntityExport;
+import org.uitto.entity.internal.rebuild.RebuildClient;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.GroupCountStore;
@@ -107,6 +108,11 @@ public final class SimulatedEntityType<Command> {
     /** Like {@link EntityInspection#exportOf}. */
     public EntityExport export() {
         return new EntityExport(router, entity.typeKey());
+    }
+
+    /** Like {@link EntityInspection#repairs}. */
+    public RebuildClient repairs() {
+        return new RebuildClient(router, entity.typeKey());
     }
 
     /** Starts hosting the type, like {@link ClusterSharding#init}. */

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.PurseCluster.TIMEOUT;
@@ -36,6 +37,7 @@ import org.uitto.Raft;
 import org.uitto.entity.Till.Release;
 import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.rebuild.ExportPage;
+import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.replicated.FailedEntities;
@@ -276,6 +278,47 @@ class EntityRebuildTest {
         List<String> events = linesOf(export.events(), 1);
         assertTrue(events.get(0).startsWith("{'kind':'gap','error':'The events of group " + GROUP), events::toString);
         assertTrue(events.get(events.size() - 1).contains("{'amount':'13'}"), events::toString);
+    }
+
+    @Tag("thorough")
+    @Test
+    void repairsAFailedEntityUntilTheNextRebuild() {
+        start("", "a");
+        pay("failed", 5);
+        pay("failed", Till.POISON);
+        pay("timed", 1);
+        deploy(Release.THROWING);
+        FailedEntityException failure = assertInstanceOf(
+                FailedEntityException.class,
+                assertThrows(
+                                CompletionException.class,
+                                () -> joined(
+                                        EntityInspection.of(client(), Till.KEY).state("failed")))
+                        .getCause());
+        assertTrue(failure.toString().contains("unlucky"), failure::toString);
+        assertEquals(Optional.of("{\"amount\":5,\"isOld\":false}"), failure.lastGoodState());
+
+        previewRepair("failed", 40).run();
+        Runnable outdated = previewRepair("failed", 50);
+        assertEquals(42, pay("failed", 2));
+        assertTrue(assertThrows(CompletionException.class, outdated::run)
+                .toString()
+                .contains("not the same as in the preview"));
+        previewRepair("timed", Till.DUE).run();
+        waitAtMost(TIMEOUT).until(() -> pay("timed", 0) == Till.DUE + 1);
+
+        deploy(Release.FIXED);
+        assertEquals(42, pay("failed", 0));
+        assertEquals(List.of(1L, 0L), counts(rebuild().only("failed").run()));
+        assertEquals(7 + Till.POISON, pay("failed", 0));
+    }
+
+    /** Returns the task that commits the repair. */
+    private Runnable previewRepair(String id, long total) {
+        var repairs = EntityInspection.of(client(), Till.KEY).repairs();
+        Optional<String> json = Optional.of("{\"amount\":" + total + ",\"isOld\":false}");
+        String code = joined(repairs.repair(id, json, Optional.empty())).code();
+        return () -> joined(repairs.repair(id, json, Optional.of(code)));
     }
 
     private List<String> linesOf(Source<ExportPage, ?> export, int omissionCount) {

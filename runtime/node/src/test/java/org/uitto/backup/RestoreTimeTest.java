@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.backup.internal.RestoreTime;
@@ -27,6 +28,17 @@ class RestoreTimeTest {
                 "2026-12-29 16:05:00 +0200 EET",
                 "2026-12-29T16:05+02:00[Europe/Helsinki]",
                 "2026-12-29 16:05 Europe/Helsinki",
+                "Tue Dec 29 14:05:00 UTC 2026",
+                "Tue Dec 29 04:05:00 PM EET 2026",
+                "Tue 29 Dec 2026 09:05:00 AM EST",
+                "Tue 29 Dec 17:05:00 +03 2026",
+                "Tue, 29 Dec 2026 16:05:00 +0200",
+                "20261229-140500",
+                "20261229-140500-000",
+                "20261229T140500.000Z",
+                "1H30M",
+                "PT90M",
+                "90 MIN AGO",
                 "1.5h ago",
                 "1 hr, 30 mins ago",
                 "an hour and 30 minutes ago",
@@ -62,6 +74,16 @@ class RestoreTimeTest {
                 "2026-12-29 2:05 +02:00 PM",
                 "1,5h ago",
                 "+5m",
+                "1M ago",
+                "1 M ago",
+                "-1M",
+                "1M 2d ago",
+                "P1M",
+                "20261229T140500",
+                "Mon Dec 29 14:05:00 UTC 2026",
+                "Tue Dec 29 14:05:00 IST 2026",
+                "Tue Dec 29 14:05:00 2026",
+                "Tue Dec 29 02:05:00 PM 2026",
                 ""
             })
     void refusesAnAmbiguousTimeWithAnExample(String text) {
@@ -69,5 +91,11 @@ class RestoreTimeTest {
                 .getMessage());
 
         assertTrue(message.contains("Write 2026-12-29T14:05:00Z"), message);
+    }
+
+    @Test
+    void acceptsNowAndAPaddedDay() {
+        assertEquals(NOW, RestoreTime.parse("Now", NOW));
+        assertEquals(Instant.parse("2026-12-01T00:05:00Z"), RestoreTime.parse("Tue Dec  1 12:05:00 AM UTC 2026", NOW));
     }
 }

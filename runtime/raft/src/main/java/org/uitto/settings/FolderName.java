@@ -5,13 +5,66 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Checks a folder name in the configuration for shell syntax and other likely mistakes. The name is used literally,
  * without expansion.
  */
 final class FolderName {
+    /** A name up to its closing quote. A single apostrophe within a name is no quote. */
+    private static final Pattern QUOTED =
+            Pattern.compile("(?:.*/)?Q.*Q(?=/|$)|.*Q/.*Q(?=/|$)|Q.*".replace("Q", "['\"`\u2018\u2019\u201C\u201D]"));
+
     private FolderName() {}
+
+    /** Like {@link #problem}, for a directory or a URL. The finding does not repeat a URL, which may contain credentials. */
+    static Optional<Finding> problemOfLocation(String path, String location) {
+        String name = location.strip();
+        if (name.isEmpty() || name.matches("(?s)~.*|[A-Za-z][A-Za-z0-9+]+:.*")) {
+            return Optional.empty(); // Checked where it is opened.
+        }
+        return name.contains("://") ? quotes(path, name) : problem(path, name);
+    }
+
+    /** Finds quotes in the name of a folder, or of an H2 database. */
+    static Optional<Finding> quotes(String path, String name) {
+        Matcher quoted = QUOTED.matcher(name);
+        if (!quoted.lookingAt()) {
+            return Optional.empty();
+        }
+        String mistake =
+                "its quotes are part of the folder's name. Use straight double quotes in a .conf file, and none in a variable or a properties file.";
+        File folder = new File(quoted.group());
+        return Optional.of(
+                folder.isDirectory() || new File(name + ".mv.db").exists()
+                        ? Finding.warning(
+                                path,
+                                mistake
+                                        + " The folder already exists, so it is used as it is. Before you correct the setting, stop the node and move the data"
+                                        + (name.contains("://") ? "." : " from " + folder.getAbsolutePath()))
+                        : Finding.refused(path, mistake));
+    }
+
+    /** Refuses a name whose quotes were corrected while the node's data is still in the folder with quotes. */
+    static Optional<Finding> dataLeftBehind(String path, String name) {
+        return Stream.of("'%s'", "\"%s\"", "`%s`", "\u2018%s\u2019", "\u201C%s\u201D")
+                .map(quotes -> new File(quotes.replace("%s", name)))
+                .filter(former -> hasData(former) && !hasData(new File(name)))
+                .findFirst()
+                .map(former -> Finding.refused(
+                        path,
+                        "this folder has no data, but " + former.getAbsolutePath()
+                                + " has, from a start with quotes in this setting. Move that folder's contents to "
+                                + name + ", or remove it."));
+    }
+
+    private static boolean hasData(File folder) {
+        String[] names = folder.list((parent, name) -> !name.equals("lost+found") && !name.startsWith("."));
+        return names != null && names.length > 0;
+    }
 
     /** Returns a likely mistake in {@code name}: an error, or only a warning if the folder already exists. */
     static Optional<Finding> problem(String path, String name) {
@@ -20,7 +73,8 @@ final class FolderName {
             return mistake(name)
                     .map(mistake -> Files.isDirectory(folder) && !name.isBlank()
                             ? Finding.warning(path, mistake + " The folder already exists, so it is used as it is.")
-                            : Finding.refused(path, mistake));
+                            : Finding.refused(path, mistake))
+                    .or(() -> quotes(path, name));
         } catch (InvalidPathException e) {
             return Optional.of(
                     Finding.refused(

@@ -58,6 +58,8 @@ public final class SettingsReview {
             "uitto.log.journal", "uitto.journal.directory",
             "uitto.log.snapshot-store", "uitto.snapshot-store.directory");
 
+    private static final String H2_FILE = "uitto-h2.file";
+
     private final Config settings;
     private final Config defaults;
     private final boolean isStrict;
@@ -88,6 +90,9 @@ public final class SettingsReview {
         ConfigObject defaultValue = defaults.getObject(ROOT);
         collectKnownPaths(ROOT, defaultValue);
         block(ROOT, settings.getObject(ROOT), defaultValue);
+        if (settings.hasPath(H2_FILE)) {
+            FolderName.quotes(H2_FILE, settings.getString(H2_FILE)).ifPresent(findings::add);
+        }
         return findings;
     }
 
@@ -152,7 +157,14 @@ public final class SettingsReview {
         }
         String example = String.valueOf(defaultValue.unwrapped());
         if (path.endsWith(".directory") || path.equals("uitto.data-directory")) {
+            String name = settings.getString(path);
+            FolderName.problem(path, name)
+                    .or(() -> FolderName.dataLeftBehind(path, name))
+                    .ifPresent(findings::add);
+        } else if (path.endsWith("-directory") && !settings.getString(path).isEmpty()) {
             FolderName.problem(path, settings.getString(path)).ifPresent(findings::add);
+        } else if (path.equals("uitto.backup.location") || path.equals("uitto.backup.restore-from")) {
+            FolderName.problemOfLocation(path, settings.getString(path)).ifPresent(findings::add);
         } else if (defaultValue.valueType() == ConfigValueType.NUMBER) {
             checkReadable(path, "not a number. Write a value such as " + example + ".", () -> settings.getDouble(path));
         } else if (defaultValue.valueType() == ConfigValueType.BOOLEAN

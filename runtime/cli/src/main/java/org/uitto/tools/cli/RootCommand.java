@@ -1,6 +1,7 @@
 package org.uitto.tools.cli;
 
 import java.io.PrintWriter;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.StageFailures;
@@ -43,6 +44,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "130, 143:stopped gracefully by Ctrl-C or SIGTERM"
         })
 public abstract class RootCommand {
+    /** The commands that take an id or a key, where {@code @anna} names no file of arguments. */
+    private static final Set<String> WITH_IDS = Set.of("query", "entity", "rebuild", "erase");
+
     /** Called by subclasses. */
     protected RootCommand() {}
 
@@ -66,7 +70,7 @@ public abstract class RootCommand {
         CommandLine parser = new CommandLine(this);
         commands().addTo(parser, invoked);
         return ArgumentTypes.addTo(parser)
-                .setExpandAtFiles(!invoked.equals("query")) // A key such as @anna names no file of arguments.
+                .setExpandAtFiles(!WITH_IDS.contains(invoked))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setColorScheme(colours(Colours.inOutput()))
                 .setExecutionStrategy(RootCommand::execute)

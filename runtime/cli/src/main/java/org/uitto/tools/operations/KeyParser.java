@@ -15,7 +15,6 @@ import java.time.OffsetTime;
 import java.time.Period;
 import java.time.Year;
 import java.time.YearMonth;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.uitto.backup.internal.RestoreTime;
 import org.uitto.entity.ViewQuery;
 
 /**
@@ -43,6 +43,8 @@ final class KeyParser {
     /** The JVM puts this in place of an argument's bytes that are invalid in the locale. */
     private static final int UNDECODABLE = 0xfffd;
 
+    private static final int SAMPLED_ROWS = 100;
+
     private static final List<Kind> KINDS = List.of(
             new Kind(Boolean.class, "a boolean", text -> text.matches("true|false") ? Boolean.valueOf(text) : null),
             new Kind(
@@ -50,15 +52,10 @@ final class KeyParser {
                     "a number",
                     text -> text.matches("-?Infinity") ? Double.valueOf(text) : new BigDecimal(text)),
             new Kind(UUID.class, "a UUID", text -> text.length() == 36 ? UUID.fromString(text) : null),
-            new Kind(
-                    Instant.class,
-                    "a time with an offset",
-                    text -> text.endsWith("]")
-                            ? ZonedDateTime.parse(text)
-                            : Instant.parse(text.replaceFirst("(T\\d\\d:\\d\\d)([Z+-])", "$1:00$2"))),
+            new Kind(Instant.class, "a time with an offset", KeyParser::parseTime),
             new Kind(LocalDate.class, "a date", LocalDate::parse),
             new Kind(LocalTime.class, "a time of day", LocalTime::parse),
-            new Kind(LocalDateTime.class, "a local time", LocalDateTime::parse),
+            new Kind(LocalDateTime.class, "a local time", text -> LocalDateTime.parse(text.replace(' ', 'T'))),
             new Kind(Duration.class, "a duration", Duration::parse),
             new Kind(Year.class, "a year", Year::parse),
             new Kind(YearMonth.class, "a year and month", YearMonth::parse),
@@ -89,10 +86,38 @@ final class KeyParser {
                         "Part " + (parts.size() + 1)
                                 + " has a character that this locale cannot decode. Set LC_ALL=C.UTF-8, or write the part as a JSON string with escapes.");
             }
+            requireLongerKeys(parts, text);
             boolean isQuoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
             parts.add(text.equals("null") ? null : parsePart(parts, isQuoted ? unquote(text) : text, isQuoted));
         }
         return parts.subList(prefix.length, parts.size()).toArray();
+    }
+
+    private static Instant parseTime(String text) {
+        if (RestoreTime.lacksDirection(text)) {
+            throw new IllegalArgumentException("A key can be in the future, so a duration needs \"ago\".");
+        }
+        // A key can have a year of more than four digits.
+        return text.matches("[+-]\\d{4,}-.*Z") ? Instant.parse(text) : RestoreTime.parse(text, Instant.now());
+    }
+
+    /** Refuses a part beyond the end of the nearest keys. As a bound, it would sort after the key that the user means. */
+    private void requireLongerKeys(List<@Nullable Object> before, String text) {
+        for (int length = before.size(); length >= 0 && !before.isEmpty(); length--) {
+            var rows = all.prefix(before.subList(0, length).toArray())
+                    .descending()
+                    .page(SAMPLED_ROWS, timeout)
+                    .toCompletableFuture()
+                    .join()
+                    .rows();
+            if (rows.stream().anyMatch(row -> row.key().parts().size() > before.size())) {
+                return;
+            } else if (!rows.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "Keys such as " + rows.get(0).key().parts() + " have no part " + (before.size() + 1)
+                                + ". Remove \"" + text + "\", or put quotes around a part that contains a space.");
+            }
+        }
     }
 
     private static String unquote(String text) {
@@ -117,15 +142,21 @@ final class KeyParser {
             return isQuoted
                     ? text
                     : KINDS.stream()
+                            .filter(each -> each.type() != Instant.class || text.contains(":")) // "now" is a string.
                             .flatMap(each -> each.parse(text).stream())
                             .findFirst()
                             .orElseThrow();
         }
-        return kind.get()
-                .parse(text)
-                .orElseThrow(() -> new IllegalArgumentException("Part " + (before.size() + 1)
-                        + " of this view's keys is " + kind.get().name() + ", such as " + lowest.orElseThrow()
-                        + ", but \"" + text + "\" is not."));
+        String mismatch = "Part " + (before.size() + 1) + " of this view's keys is "
+                + kind.get().name() + ", such as " + lowest.orElseThrow() + ", but \"" + text + "\" is not.";
+        if (kind.get().type() != Instant.class) {
+            return kind.get().parse(text).orElseThrow(() -> new IllegalArgumentException(mismatch));
+        }
+        try {
+            return parseTime(text);
+        } catch (IllegalArgumentException | DateTimeException e) {
+            throw new IllegalArgumentException(mismatch + " " + e.getMessage(), e);
+        }
     }
 
     private Optional<Object> firstPart(ViewQuery<?> query, int position) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Lines that hold only a comment are not checked, since they can't change a setting.
  */
 final class FileEncoding {
+    private static final Pattern LONE_CARRIAGE_RETURN = Pattern.compile("\\S[ \\t]*+\\r[\\r \\t]*+\\S");
+
     private FileEncoding() {}
 
     /** Returns what is wrong with the encoding of {@code file}; empty if nothing is, or if it can't be read. */
@@ -40,6 +43,12 @@ final class FileEncoding {
                 >= 0) { // Every second byte of ASCII text in UTF-16.
             return Optional.of(
                     file + ": it is saved as UTF-16, which editors on Windows may call \"Unicode\". Save it as UTF-8.");
+        }
+        if (!file.toString().matches(".*\\.(properties|json)")
+                && LONE_CARRIAGE_RETURN.matcher(bytes).find()) {
+            return Optional.of(
+                    file
+                            + ": it has lines that end with a carriage return (CR) alone, which HOCON reads as one line. Save it with LF or CRLF line ends.");
         }
         List<String> lines = bytes.lines().map(String::strip).toList();
         for (int at = 0; at < lines.size(); at++) {

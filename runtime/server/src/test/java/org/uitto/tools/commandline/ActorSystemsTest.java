@@ -74,6 +74,18 @@ class ActorSystemsTest {
         assertEquals("a", ActorSystems.load(file).getString("uitto.node"));
     }
 
+    @Test
+    void namesLineEndsThatHoconDoesNotKnow() throws IOException {
+        Path file = Files.writeString(folder.resolve("node.conf"), "# Node a\ruitto.node = a\r");
+        Path windows = Files.writeString(folder.resolve("windows.conf"), "# Node a\r\nuitto.node = a\r\n");
+
+        String message = assertThrows(SettingsRefused.class, () -> ActorSystems.load(file))
+                .toString();
+
+        assertTrue(message.contains("carriage return"), message);
+        assertEquals("a", ActorSystems.load(windows).getString("uitto.node"));
+    }
+
     private static void assertRefused(Path file, Path named) {
         SettingsRefused refusal = assertThrows(SettingsRefused.class, () -> ActorSystems.load(file));
 

@@ -24,7 +24,9 @@ import org.uitto.entity.internal.rebuild.RebuildCommand.Export;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Inspect;
 import org.uitto.entity.internal.rebuild.RebuildCommand.ListEntities;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Rebuild;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
+import org.uitto.entity.internal.rebuild.RepairHandler;
 import org.uitto.entity.internal.routing.SplitCommand.CountSlices;
 import org.uitto.entity.internal.routing.SplitCommand.EraseMoved;
 import org.uitto.entity.internal.routing.SplitCommand.GetLayout;
@@ -151,6 +153,11 @@ public final class EntityCommands {
     }
 
     private void defineRebuilds() {
+        this.<Repair<Object>>defineEffect(
+                Repair.class,
+                entity(Repair::entityId),
+                noOtherKeys(),
+                (host, table, command) -> new RepairHandler<>(host.rebuilds()).handle(table, command));
         this.<Rebuild<Object>>defineEffect(
                 Rebuild.class,
                 entity(Rebuild::entityId),

@@ -18,6 +18,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.StartEntity;
 import org.uitto.entity.internal.rebuild.EntityRecovery;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.EntityStore;
@@ -135,7 +136,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     + definition.thirdVersionReason.get()
                     + ". Its group has an earlier version, so nothing was persisted."
                     + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
-        } else if (command instanceof Import || (activatedBy(command) != null && !(command instanceof Ring))) {
+        } else if (command instanceof Import
+                || command instanceof Repair
+                || (activatedBy(command) != null && !(command instanceof Ring))) {
             ViewRowCheck.requireValidRows(entities, own.state());
         }
         Decision<EntityEvent, EntityTable> decision = events.withEndOfLife(own)

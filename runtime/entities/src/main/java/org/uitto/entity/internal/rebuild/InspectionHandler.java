@@ -17,6 +17,7 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
 /** Renders states and events as JSON for operators, whose tools do not have the application's classes. Not thread-safe. */
@@ -25,7 +26,7 @@ final class InspectionHandler {
     private static final int MAX_PAGES = 32;
 
     /** A state may be mutable, so it is rendered on the replica's thread, which this protects. */
-    private static final int MAX_STATE_CHARACTERS = 4_000_000;
+    static final int MAX_STATE_CHARACTERS = 4_000_000;
 
     private record PageKey(long readerId, String entityId, HistoryPosition from) {}
 
@@ -65,7 +66,11 @@ final class InspectionHandler {
         if (record == null) {
             return Reply.of(Status.ABSENT, "");
         } else if (record instanceof FailedEntityRecord failed) {
-            return Reply.of(Status.REFUSED, failed.failure().text());
+            return Reply.of(
+                    Status.REFUSED,
+                    failed.failure().text()
+                            + FailedEntityException.SEPARATOR
+                            + lastGoodJson(failed, KryoCodec.get(system)).orElse(""));
         }
         try {
             return Reply.of(Status.FOUND, JsonWriter.toJson(record.state(KryoCodec.get(system)), MAX_STATE_CHARACTERS));
@@ -73,6 +78,28 @@ final class InspectionHandler {
             return Reply.of(Status.REFUSED, e.getMessage() + ". Query the entity with a command, or export its type.");
         } catch (KryoSerializationException e) {
             return Reply.of(e);
+        }
+    }
+
+    /** Returns a copy of the state, or of a failed entity's last good one; null if there is none that this node can read. */
+    static @Nullable Object lastGoodState(EntityRecord record, KryoCodec codec) {
+        try {
+            if (record instanceof FailedEntityRecord failed) {
+                return failed.lastState() instanceof StoredValue stored ? stored.value(codec) : failed.lastState();
+            }
+            return codec.wake(record.serialized(codec));
+        } catch (KryoSerializationException e) {
+            return null;
+        }
+    }
+
+    /** Returns the {@link #lastGoodState} as JSON, unless that is too large. */
+    static Optional<String> lastGoodJson(EntityRecord record, KryoCodec codec) {
+        try {
+            return Optional.ofNullable(lastGoodState(record, codec))
+                    .map(state -> JsonWriter.toJson(state, MAX_STATE_CHARACTERS));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
         }
     }
 

@@ -30,7 +30,7 @@ import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.ScalaClasses;
 
-/** Writes any state or event as one line of JSON, from its fields. It needs no annotations and no JSON library, and is not meant to be read back. An object has an {@code @class} where its declaration does not show that. */
+/** Writes any state or event as one line of JSON, from its fields. It needs no annotations and no JSON library. {@link JsonReader} needs the value to read it back. An object has an {@code @class} where its declaration does not show that. */
 public final class JsonWriter {
     private static final int MAX_DEPTH = 200;
 
@@ -57,6 +57,13 @@ public final class JsonWriter {
     static String toJson(@Nullable Object value, int maxLength) {
         JsonWriter writer = new JsonWriter(maxLength);
         writer.writeRoot(value);
+        return writer.json.toString();
+    }
+
+    /** Writes a part of a value, as it appears within the whole. */
+    static String toJson(@Nullable Object value, DeclaredType declared) {
+        JsonWriter writer = new JsonWriter(Integer.MAX_VALUE);
+        writer.write(value, declared);
         return writer.json.toString();
     }
 

@@ -22,6 +22,8 @@ import org.uitto.entity.internal.rebuild.RebuildCommand.Inspect;
 import org.uitto.entity.internal.rebuild.RebuildCommand.ListEntities;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Listing;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Rebuild;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
+import org.uitto.entity.internal.rebuild.RebuildCommand.RepairReply;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Reply;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Response;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Selection;
@@ -79,8 +81,32 @@ public final class RebuildClient {
 
     /** Logs in as an operator if the leader asks for it. Fails with an {@link IllegalStateException} for a refusal. */
     public CompletionStage<Reply> inspect(String entityId, Optional<HistoryPosition> from) {
-        return askLeader(entityId, from)
-                .thenApply(reply -> accepted(reply, "Cannot show " + key.name() + " \"" + entityId + "\""));
+        String refusal = "Cannot show " + key.name() + " \"" + entityId + "\"";
+        return askLeader(entityId, from).thenApply(reply -> {
+            int errorEnd = reply.text().lastIndexOf(FailedEntityException.SEPARATOR);
+            if (reply.status() == Status.REFUSED && errorEnd >= 0) {
+                throw new FailedEntityException(
+                        key.name() + " " + reply.text().substring(0, errorEnd),
+                        reply.text().substring(errorEnd + FailedEntityException.SEPARATOR.length()));
+            }
+            return accepted(reply, refusal);
+        });
+    }
+
+    /** Sends a {@link Repair} as an operator. Fails with an {@link IllegalStateException} for a refusal. */
+    public CompletionStage<RepairReply> repair(String entityId, Optional<String> json, Optional<String> code) {
+        int slice = key.sliceOf(entityId);
+        return this.<RepairReply>asOperator(token -> {
+                    Function<ActorRef<RepairReply>, EntityCommand<?>> repair =
+                            replyTo -> new Repair<>(entityId, json, code, token, replyTo);
+                    return code.isEmpty()
+                            ? read(slice, repair)
+                            : router.ask(
+                                    timeout,
+                                    (layout, remaining) ->
+                                            node.<RepairReply>ask(ownerOf(layout, slice), repair, remaining));
+                })
+                .thenApply(reply -> accepted(reply, "Cannot repair " + key.name() + " \"" + entityId + "\""));
     }
 
     /** Logs in as an operator if the leader of one group asks for it, with a request that nodes of protocol version 4 know too. */

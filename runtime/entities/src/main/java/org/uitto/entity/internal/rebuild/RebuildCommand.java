@@ -10,7 +10,7 @@ import org.uitto.entity.EntityPage;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoSerializable;
 
-/** The requests of rebuilds, inspections and exports. One that needs the event history is repeated until its reply is no longer pending. */
+/** The requests of rebuilds, repairs, inspections and exports. One that needs the event history is repeated until its reply is no longer pending. */
 public sealed interface RebuildCommand<Command> extends EntityCommand<Command> {
     /** Requests the next ids from {@code slice} on, after {@code after} in that slice. */
     record ListEntities<Command>(int slice, Optional<String> after, ActorRef<Listing> replyTo)
@@ -55,6 +55,32 @@ public sealed interface RebuildCommand<Command> extends EntityCommand<Command> {
             return "Export[" + readerId + "]";
         }
     }
+
+    /**
+     * Replaces an entity's state, or deletes the entity. Protocol version 6.
+     *
+     * @param json the new state; empty for a deletion
+     * @param code that of the preview to commit; empty for a preview
+     * @param token that of an operator's login at the receiving node, or empty
+     */
+    record Repair<Command>(
+            String entityId, Optional<String> json, Optional<String> code, String token, ActorRef<RepairReply> replyTo)
+            implements RebuildCommand<Command> {
+        /** Omits the state and the token. */
+        @Override
+        public String toString() {
+            return "Repair[" + entityId + "]";
+        }
+    }
+
+    /**
+     * The reply to {@link Repair}.
+     *
+     * @param text in a preview, the error of an entity that has failed
+     * @param difference empty except in a preview, because the reply to a commit is stored
+     * @param code a digest of the entity and the requested change
+     */
+    record RepairReply(Status status, String text, List<String> difference, String code) implements Response {}
 
     /** The data of which a page of an export holds a prefix. */
     sealed interface Selection extends KryoSerializable {}

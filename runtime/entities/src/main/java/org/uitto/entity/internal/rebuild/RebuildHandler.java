@@ -187,7 +187,8 @@ public final class RebuildHandler<Command> {
         return new PageQuery(list.slice(), entities.rangeOrAll().endSlice(), list.after(), PAGE_SIZE);
     }
 
-    private @Nullable EntityRecord recordOf(EntityTable entities, String id) {
+    @Nullable
+    EntityRecord recordOf(EntityTable entities, String id) {
         EntityRecord record = entities.findOwned(key, id);
         return record == null ? null : record.orFailed(id);
     }
@@ -256,7 +257,7 @@ public final class RebuildHandler<Command> {
     }
 
     /** Returns the timer deadlines of an entity, including those that are suspended because it has failed. */
-    private static long[] runningTimes(@Nullable EntityRecord record) {
+    static long[] runningTimes(@Nullable EntityRecord record) {
         if (record instanceof FailedEntityRecord failed) {
             var last = failed.pending().findLast(event -> event instanceof EntityEvent.TimersSet);
             return last.isEmpty()

@@ -41,6 +41,9 @@ final class HistoryChecker {
     /** All states of each entity, and the index of the state that each request produced. */
     private final Map<String, List<View>> states = new HashMap<>();
 
+    /** The model of each entity after its last event. */
+    final Map<String, ReferenceModel> models = new TreeMap<>();
+
     private final Map<Request, Integer> positions = new HashMap<>();
 
     /** The entities that were stopped or deleted, which drops their stash. */
@@ -95,6 +98,7 @@ final class HistoryChecker {
         ReferenceModel model = new ReferenceModel(program, entityId);
         List<View> history = new ArrayList<>(List.of(model.view(READ)));
         states.put(entityId, history);
+        models.put(entityId, model);
         Map<String, Request> latestBySender = new HashMap<>();
         for (int next = 0; next < events.size(); history.add(model.view(READ))) {
             if (events.get(next) instanceof Happened happened) {
@@ -249,7 +253,7 @@ final class HistoryChecker {
         return all.subList(first, end);
     }
 
-    private static View withoutId(View view) {
+    static View withoutId(View view) {
         return new View(0, view.sum(), view.items(), view.alarm(), view.isPaused(), view.sequenceNr(), view.padding());
     }
 

@@ -266,6 +266,17 @@ public final class ProgramWorkload implements Workload {
             kits.checkEntityKit();
             kits.checkHandlerKit();
         }
+        if (program.has(Operation.REBUILD)) {
+            history.models.forEach((id, model) -> new RepairChecker(cluster, id, model).check(expected -> {
+                int requestCount = client.requests.size();
+                View actual = awaitReply(operator(), id, Kind.GET);
+                client.requests.subList(requestCount, client.requests.size()).clear(); // No event explains this read.
+                HistoryChecker.requireEqual(
+                        "A repaired state is wrong", expected, HistoryChecker.withoutId(actual), id);
+                states.put(id, actual);
+                views.checkFinalStates(states);
+            }));
+        }
     }
 
     private <T> List<T> readAll(Supplier<Source<T, ?>> source) {

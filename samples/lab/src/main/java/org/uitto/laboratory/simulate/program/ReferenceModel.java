@@ -96,6 +96,11 @@ final class ReferenceModel {
         return events;
     }
 
+    /** Replaces a part of the state, without an event or a new sequence number. */
+    void repair(long repairedSum) {
+        sum = repairedSum;
+    }
+
     /** Ends the entity's life. The next command finds the empty state, and its event has the number 1. */
     void delete() {
         items.clear();

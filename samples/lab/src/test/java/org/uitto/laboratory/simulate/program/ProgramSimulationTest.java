@@ -40,7 +40,7 @@ class ProgramSimulationTest {
     @Tag("thorough")
     @Test
     void moreSeedsMatchTheModel() {
-        assertTrue(run(2, THOROUGH_SEEDS).contains("OPERATION: UPDATE"));
+        assertTrue(run(2, THOROUGH_SEEDS).containsAll(List.of("OPERATION: UPDATE", "PROGRAM: REPAIR")));
     }
 
     @Tag("thorough")

@@ -1,0 +1,42 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.uitto.entity.internal.rebuild.RebuildClient;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.laboratory.simulate.cluster.EntityCluster;
+import org.uitto.laboratory.simulate.program.Values.Action;
+import org.uitto.laboratory.simulate.program.Values.Kind;
+import org.uitto.laboratory.simulate.program.Values.View;
+
+/** Repairs an entity of a settled cluster and its {@link ReferenceModel}, and undoes the repair with a second one. */
+record RepairChecker(EntityCluster cluster, String entityId, ReferenceModel model) {
+    /** Passes the model's state after each repair to {@code comparison}. */
+    void check(Consumer<View> comparison) {
+        Action read = Action.of(Kind.GET, 0);
+        long sum = model.view(read).sum();
+        String field = "\"sum\":";
+        String json = cluster.retry("An inspection keeps failing", () -> client().inspect(entityId, Optional.empty()))
+                .text();
+        if (!json.contains(field + sum)) {
+            return; // The entity does not exist, or a release has changed the field.
+        }
+        for (long repaired : new long[] {sum + 1, sum}) {
+            Optional<String> edited = Optional.of(json.replace(field + sum, field + repaired));
+            Status status = cluster.retry(
+                            "A repair keeps failing",
+                            () -> client().repair(entityId, edited, Optional.empty())
+                                    .thenCompose(
+                                            preview -> client().repair(entityId, edited, Optional.of(preview.code()))))
+                    .status();
+            HistoryChecker.requireEqual("A repair was not committed", Status.CHANGED, status, entityId);
+            model.repair(repaired);
+            comparison.accept(model.view(read));
+        }
+        cluster.count("PROGRAM: REPAIR");
+    }
+
+    private RebuildClient client() {
+        return cluster.commands().process().entities().repairs();
+    }
+}

@@ -52,6 +52,7 @@ public final class KryoCodec implements Extension {
     private final KryoContextPool pool;
     private final int retainedBytes;
     private final MessageSchemaPolicy schemaPolicy;
+    private final SerializationPurpose purpose;
     private final SchemaRegistry schemas;
     private final SerializerBindings bindings;
     private final Set<Omission> loggedOmissions = ConcurrentHashMap.newKeySet();
@@ -71,6 +72,7 @@ public final class KryoCodec implements Extension {
                         && factory.library().form().isHashed());
 
         this.schemaPolicy = new MessageSchemaPolicy(config);
+        this.purpose = new SerializationPurpose(system);
         this.schemas = new SchemaRegistry(table, type -> hasDefaultSerializer(type, classLoader));
         this.bindings = new SerializerBindings(system, table, schemas.versions());
         this.hints = new RegistrationHints(table, names, type -> hasDefaultSerializer(type, classLoader));
@@ -258,7 +260,7 @@ public final class KryoCodec implements Extension {
     }
 
     /**
-     * Serializes an object to a new array, followed by the schemas of its classes, unless it is a message of Uitto to a
+     * Serializes an object to a new array, followed by the schemas of its classes, unless it is part of a message to a
      * node that may not support them.
      */
     byte[] toBytesWithSchemas(Object object) throws KryoSerializationException {
@@ -267,7 +269,8 @@ public final class KryoCodec implements Extension {
         try {
             context.write(type, object);
             ClassShapes schemas = context.exactSchemas();
-            if (!schemas.isEmpty() && schemaPolicy.includesSchemasInArray(type, schemas)) {
+            // Tested last, because detecting a remote message is slow.
+            if (!schemas.isEmpty() && (schemaPolicy.includesSchemas() || !purpose.isRemoteMessage())) {
                 ValueWithSchema.appendSchemas(context.output, schemas);
             }
             return context.output.toBytes();

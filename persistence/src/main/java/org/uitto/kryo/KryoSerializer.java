@@ -79,7 +79,7 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
 
     /**
      * Serializes {@code object}, followed by the schemas of its classes, so that other versions of these classes can
-     * read it. Whether Uitto's own messages include the schemas depends on {@code uitto.kryo.describe-messages}.
+     * read it. Whether remote messages include the schemas depends on {@code uitto.kryo.describe-messages}.
      */
     @Override
     public byte[] toBinary(Object object) {

@@ -70,6 +70,11 @@ public final class SerializerBindings {
         return prefersBindings;
     }
 
+    /** Returns whether {@code uitto.kryo.skip-round-trip-check} lists this name. */
+    public boolean isUnchecked(String name) {
+        return unchecked.contains(name);
+    }
+
     /** Returns the serializer to which a payload is delegated; null if Kryo writes it, or nothing does. */
     public @Nullable Serializer delegateFor(Object value) {
         Object content = value instanceof Optional<?> optional
@@ -105,8 +110,7 @@ public final class SerializerBindings {
     }
 
     /** Returns the serializer that Pekko binds to a class; null if there is none, or it is Kryo or the disabled Java serializer. */
-    @Nullable
-    Serializer boundTo(Class<?> type) {
+    public @Nullable Serializer boundTo(Class<?> type) {
         try {
             Serializer serializer = serialization().serializerFor(type);
             return serializer instanceof KryoSerializer || serializer instanceof DisabledJavaSerializer

@@ -1,5 +1,11 @@
 package org.uitto.values;
 
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.kryo.KryoCodec;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import java.util.TreeSet;
+import java.util.Set;
+import java.io.Serializable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,7 +49,10 @@ import org.uitto.values.AwkwardValues.Full;
 @SuppressWarnings({"ArrayRecordComponent", "unchecked", "rawtypes"})
 class HandlerIsolationTest {
     private static final ActorSystem<Void> SYSTEM =
-            ActorSystem.create(Behaviors.empty(), "isolation", ConfigFactory.defaultReference());
+            ActorSystem.create(Behaviors.empty(), "isolation", ConfigFactory.parseString("""
+            uitto.kryo.registrations { "%s" = 9000 }
+            uitto.kryo.skip-round-trip-check = ["%s.view"]
+            """.formatted(Visited.class.getName(), Listed.class.getName())).withFallback(ConfigFactory.defaultReference()));
 
     @AfterAll
     static void stop() {
@@ -53,6 +62,10 @@ class HandlerIsolationTest {
     /** Calls {@code onCommand}, and persists one event, for which it calls {@code onEvent}. */
     private static <S, C> HandlerRunner<C, String, S> runner(
             Supplier<S> empty, BiConsumer<S, C> onCommand, Consumer<S> onEvent) {
+        return runner(MutableStateCopier.ofEntities(KryoCodec.get(SYSTEM)), empty, onCommand, onEvent);
+    }
+
+    private static <S, C> HandlerRunner<C, String, S> runner(MutableStateCopier copier, Supplier<S> empty, BiConsumer<S, C> onCommand, Consumer<S> onEvent) {
         return HandlerRunner.ofEntity(new ReplicatedBehavior<C, String, S>() {
             @Override
             protected S emptyState() {
@@ -71,10 +84,7 @@ class HandlerIsolationTest {
             protected EventHandler<S, String> eventHandler() {
                 return (state, event) -> {
                     onEvent.accept(state);
-                    return state;
-                };
-            }
-        });
+                    return state; }; } }, copier);
     }
 
     private static <S, C> Decision<?, S> handle(HandlerRunner<C, String, S> runner, S state, C command) {
@@ -131,7 +141,8 @@ class HandlerIsolationTest {
                 HashMap<String, Integer>::new,
                 map -> Collections.unmodifiableSet(map.keySet()),
                 map -> map.put("anna", 1));
-        assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna", 1));
+        assertRejected(TreeMap<String, Integer>::new, map -> map.headMap("m"), map -> map.put("anna", 1));
+assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna", 1));
     }
 
     @Test
@@ -142,6 +153,67 @@ class HandlerIsolationTest {
                 state -> state.guests.add(1));
 
         assertEquals("[1, 1, 1] []", party.guests + " " + party.view);
+    }
+
+    @Test
+    void aViewOfAnEqualCollectionIsIndependent() {
+        Party<EnumSet<Month>> months = afterThreeEvents(() -> new Party<>(EnumSet.of(Month.MAY), set -> Collections.unmodifiableSet(set.clone())), state -> state.guests.add(Month.JUNE));
+        Party<Map<String, Integer>> names = afterThreeEvents(() -> new Party<Map<String, Integer>>(new HashMap<>(), map -> Collections.unmodifiableSet(new HashMap<>(map).keySet())), state -> state.guests.put("anna", 1));
+
+        assertEquals("[MAY, JUNE] [MAY]", months.guests + " " + months.view);
+        assertEquals("{anna=1} []", names.guests + " " + names.view);
+    }
+
+    @Test
+    void aViewedCollectionIsRecognizedIfItWasReadAsAnotherClass() {
+        HandlerRunner<String, String, Party<Set<String>>> runner = runner(() -> new Party<Set<String>>(new TreeSet<>(), Collections::unmodifiableSet), (state, command) -> {}, state -> state.guests.add("anna"));
+
+        assertThrows(IllegalStateException.class, () -> handle(runner, new Party<Set<String>>(new HashSet<>(), HashSet::new), "join"));
+    }
+
+    private record Listed(List<Integer> guests, List<Integer> view) {}
+
+    @Test
+    void aViewThatARestartWouldForgetIsRejectedAtOnce() {
+        HandlerRunner<String, String, List<Object>> runner = runner(ArrayList::new, (state, command) -> {}, state -> state.add(new Party<>(new HashSet<String>(), Collections::unmodifiableSet)));
+
+        for (int i = 0; i < 20; i++) {
+            List<Object> state = i < 10 ? runner.emptyState() : runner.own(runner.newLife());
+            String message = "" + assertThrows(IllegalStateException.class, () -> handle(runner, state, "open"));
+            assertTrue(message.contains("stores a view of") && message.contains("Party.view"), message);
+        }
+        List<Listed> exempt = afterThreeEvents(ArrayList::new, state -> {
+            List<Integer> guests = new ArrayList<>();
+            state.add(new Listed(guests, Collections.unmodifiableList(guests)));
+        });
+        assertEquals(3, exempt.size());
+    }
+
+    private record Rewrapped(List<Integer> guests, List<Integer> view) {
+        @SuppressWarnings("UnusedVariable") // The stored view is replaced.
+        Rewrapped {
+            view = Collections.unmodifiableList(guests);
+        }
+    }
+
+    @Test
+    void aViewThatARecordsConstructorCreatesShowsEveryChange() {
+        assertEquals(List.of(1, 1, 1), afterThreeEvents(() -> new Rewrapped(new ArrayList<>(), List.of()), state -> state.guests.add(1)).view());
+    }
+
+    static final class Visited {
+        @JsonIgnore
+        int count;
+    }
+
+    @Test
+    void aCommandHandlerMayNotChangeWhatOnlyJacksonWouldSkip() {
+        for (MutableStateCopier copier : List.of(MutableStateCopier.sampling(SYSTEM), MutableStateCopier.ofEntities(KryoCodec.get(SYSTEM)))) {
+            HandlerRunner<String, String, Visited> runner = runner(copier, Visited::new, (state, command) -> state.count++, state -> {});
+
+            String message = "" + assertThrows(IllegalStateException.class, () -> handle(runner, new Visited(), "visit"));
+            assertTrue(message.contains("Visited.count"), message);
+        }
     }
 
     @Test
@@ -218,6 +290,25 @@ class HandlerIsolationTest {
         assertHeld(new InAny(List.of(ask)), command -> ((Ask) command.all.get(0)).replyTo);
         assertHeld(scala.Option.apply(ask), command -> command.get().replyTo);
         assertHeld(chain, command -> command.last().replyTo);
+    }
+
+    private record Envelope(Object payload) implements Serializable {
+        ActorRef<Object> ref() {
+            return payload instanceof Envelope inner ? inner.ref() : (ActorRef<Object>) payload;
+        }
+    }
+
+    private record Marked(Serializable payload) {}
+
+    @Test
+    void aReferenceBehindOpenTypesIsHeld() {
+        Envelope envelope = new Envelope(SYSTEM.ignoreRef());
+        for (int i = 0; i < 50; i++) {
+            envelope = new Envelope(envelope);
+        }
+
+        assertHeld(envelope, Envelope::ref);
+        assertHeld(new Marked(envelope), command -> ((Envelope) command.payload).ref());
     }
 
     private static final class Conflict extends SQLException {

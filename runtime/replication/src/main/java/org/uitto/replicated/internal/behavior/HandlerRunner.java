@@ -129,7 +129,8 @@ public final class HandlerRunner<Command, Event, State> {
         for (Event event : call.events) {
             AppliedEvent<State> applied =
                     apply(current, toStored(event, current.sequenceNr() + 1, defaultPersistenceId), readBack);
-            events.add(kept.apply(applied));
+            isolation.requireNoNewView(applied.state(), event);
+events.add(kept.apply(applied));
             if (updatesCaptured) {
                 eventsOfFirstLife.add(applied.readBack());
                 updatesCaptured = !applied.endsLife();

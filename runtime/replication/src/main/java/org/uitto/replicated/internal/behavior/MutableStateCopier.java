@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.behavior;
 
+import org.uitto.kryo.internal.FieldModel;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -79,11 +80,14 @@ public final class MutableStateCopier {
 
     private final long limit;
     private final @Nullable StoredValueCodec serialization;
-    private final @Nullable KryoCodec kryo;
+    private final @Nullable ActorSystem<?> system;
+private final @Nullable KryoCodec kryo;
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
     private final Set<FieldLocation> sharedPlaces = new HashSet<>();
     private final Set<ViewOfPart> viewsOfParts = new HashSet<>();
+    private final Map<Class<?>, Integer> viewSearchCounts = new HashMap<>();
+    private Set<ViewOfPart> viewsOfEmptyState = Set.of();
     private boolean hasInspectedEmptyState;
     private @Nullable Listener listener;
     private @Nullable Object lastImmutable;
@@ -100,7 +104,8 @@ public final class MutableStateCopier {
 
     private MutableStateCopier(long limit, @Nullable ActorSystem<?> system, @Nullable KryoCodec kryo) {
         this.limit = limit;
-        this.kryo = kryo;
+        this.system = system;
+this.kryo = kryo;
         this.serialization = system == null ? null : new StoredValueCodec(system);
     }
 
@@ -203,9 +208,46 @@ public final class MutableStateCopier {
         if (!hasInspectedEmptyState && empty != null && !type.isImmutable()) {
             hasInspectedEmptyState = true;
             synchronized (empty) { // See ChangeDetector.unlessChanged.
-                viewsOfParts.addAll(new DeepCopy(empty, type, MAX_SAMPLE_SIZE).viewsOfParts());
+                viewsOfEmptyState = new DeepCopy(empty, type, MAX_SAMPLE_SIZE).viewsOfParts();
+            }
+            viewsOfParts.addAll(viewsOfEmptyState);
+        }
+    }
+
+    /**
+     * Returns a view in the result of an event handler that would be unknown after a restart, because the empty state lacks it.
+     *
+     * @param avoidsCopies whether the state is too large to be searched after every event
+     */
+    Optional<ViewOfPart> newViewIn(Object state, DeclaredType type, Object event, boolean avoidsCopies) {
+        if (type.isImmutable() || !SharingAnalysis.mayHoldView(state.getClass())) {
+            return Optional.empty();
+        } else if (avoidsCopies || (isLarge && !isChangedInPlace)) {
+            if (viewSearchCounts.getOrDefault(event.getClass(), 0) >= FIRST_CALLS) {
+                return Optional.empty();
+            }
+            viewSearchCounts.merge(event.getClass(), 1, Integer::sum);
+        }
+        for (ViewOfPart view : new DeepCopy(state, type, MAX_SAMPLE_SIZE).viewsOfParts()) {
+            if (!isUnchecked(view.holder()) && viewsOfEmptyState.stream().noneMatch(known -> known.holder().equals(view.holder()) && known.shows(view.viewed()))) {
+                viewSearchCounts.remove(event.getClass());
+                return Optional.of(view);
             }
         }
+        return Optional.empty();
+    }
+
+    private boolean isUnchecked(FieldModel field) {
+        KryoCodec codec = system == null ? kryo : KryoCodec.get(system);
+        return codec != null && codec.bindings().isUnchecked(field.qualifiedName());
+    }
+
+    /** Returns whether Kryo is known to be the serializer of {@code value}. */
+    boolean isWrittenByKryo(Object value) {
+        if (kryo != null) {
+            return kryo.isRegistered(value.getClass()) && kryo.bindings().delegateFor(value) == null;
+        }
+        return system != null && KryoCodec.get(system).isRegistered(value.getClass()) && KryoCodec.get(system).bindings().boundTo(value.getClass()) == null;
     }
 
     /** Returns the fields in which some state has held a view of one of its mutable collections. */

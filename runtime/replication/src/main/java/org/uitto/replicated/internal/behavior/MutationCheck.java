@@ -15,17 +15,6 @@ import org.uitto.replicated.internal.copy.ViewOfPart;
 
 /** Rejects a command whose handlers change a mutable state in a way that other replicas would not repeat. Serves one command. */
 final class MutationCheck<Event, State> {
-    /** Ignores a field that Jackson skips, and an empty collection that a getter has put in place of null. */
-    private static final ValueDiff.Rules WITHOUT_CACHES = new ValueDiff.Rules() {
-        @Override
-        public boolean compares(FieldModel field, Object replayed, Object live) {
-            Object value = field.read(live);
-            boolean isEmpty = (value instanceof Collection<?> collection && collection.isEmpty())
-                    || (value instanceof Map<?, ?> map && map.isEmpty());
-            return field.isSerialized() && !(isEmpty && field.read(replayed) == null) && !field.isIgnoredByJackson();
-        }
-    };
-
     private final String name;
     private final StateIsolation<Event, State> isolation;
     private final MutableStateCopier copier;
@@ -58,12 +47,26 @@ final class MutationCheck<Event, State> {
             replayed = isolation.apply(replayed, event);
             live = isolation.apply(live, event);
         }
-        if (ValueDiff.find(replayed, live, WITHOUT_CACHES).isPresent()) {
+        if (ValueDiff.find(replayed, live, withoutCaches(changed)).isPresent()) {
             throw copier.refusal("The command handler of " + name + " changes " + change.name() + " on "
                     + command.getClass().getName()
                     + ". Only events are replicated, so the change would be lost; nothing was persisted. Persist an event"
                     + " and make the change in the event handler, or declare the field transient if it is a cache.");
         }
+    }
+
+    /** Ignores a field that the serializer of {@code state} skips, and an empty collection that a getter has put in place of null. */
+    private ValueDiff.Rules withoutCaches(State state) {
+        return new ValueDiff.Rules() {
+            @Override
+            public boolean compares(FieldModel field, Object replayed, Object live) {
+                Object value = field.read(live);
+                boolean isEmpty = (value instanceof Collection<?> collection && collection.isEmpty())
+                        || (value instanceof Map<?, ?> map && map.isEmpty());
+                return field.isSerialized() && !(isEmpty && field.read(replayed) == null)
+                        && (!field.isIgnoredByJackson() || (copier.isWrittenByKryo(state) && copier.isWrittenByKryo(live)));
+            }
+        };
     }
 
     /** Copies and snapshots split an object that a state holds twice, so a change would reach only one of the two places. */
@@ -103,7 +106,7 @@ final class MutationCheck<Event, State> {
             ViewOfPart view, Set<Object> before, State after, ChangeDetector detector, Event event) {
         if (after != null
                 && !before.isEmpty()
-                && detector.firstChangeAt(view.viewed()::equals).isPresent()
+                && detector.firstChangeAt(view::shows).isPresent()
                 && view.valuesIn(after).containsAll(before)) {
             throw copier.refusal(
                     "The event handler of " + name + " changes " + view.viewed() + " on "

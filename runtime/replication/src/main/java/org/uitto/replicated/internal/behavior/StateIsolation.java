@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.behavior;
 
+import org.uitto.kryo.internal.RoundTripComparisonRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -91,6 +92,20 @@ final class StateIsolation<Event, State> {
         State given = copier.forCall(state, declared.state(), message);
         scanned = copier.hasScannedAtLength(state) ? state : null;
         return given;
+    }
+
+    /** Rejects the command whose {@code event} has led to {@code state}, if that has a view which could go stale unnoticed. */
+    void requireNoNewView(State state, Event event) {
+        if (state == null || state == emptyState || event == null) {
+            return;
+        }
+        copier.newViewIn(state, declared.state(), event, owns(state) || scanned != null).ifPresent(view -> {
+            throw copier.refusal("The event handler of " + behavior.getClass().getName() + " stores a view of " + view.viewed()
+                    + " in the field " + view.holder() + " on " + event.getClass().getName()
+                    + ". A snapshot stores the two separately, so the view would miss later changes; nothing was persisted."
+                    + " Return the view from a method instead, or store a copy, as with Set.copyOf. If the collection never"
+                    + " changes, annotate the class with @Immutable, or list the field in " + RoundTripComparisonRules.SETTING + ".");
+        });
     }
 
     State forCallback(State state) {

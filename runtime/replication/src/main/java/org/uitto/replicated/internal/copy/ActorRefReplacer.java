@@ -1,5 +1,7 @@
 package org.uitto.replicated.internal.copy;
 
+import org.uitto.kryo.KryoSerializable;
+import java.io.Serializable;
 import java.lang.reflect.Modifier;
 import java.util.Collections;
 import java.util.HashSet;
@@ -18,11 +20,14 @@ import org.uitto.kryo.internal.FieldModel;
 /** Copies a message with other typed actor references in its fields, arrays and collections. Parts without one are shared. */
 @SuppressWarnings("ReferenceEquality") // A part without references is the identical object.
 public final class ActorRefReplacer {
-    /** The nesting up to which fields of open types, such as {@code Object}, are searched. In a local message they may lead to a service. */
+    /** The nesting up to which a library's fields of open types, such as {@code Object}, are searched. In a local message they may lead to a service. */
     private static final int MAX_OPEN_DEPTH = 4;
 
     /** Protects the stack. */
     private static final int MAX_DEPTH = 500;
+
+    /** The types of libraries that an application's messages have. */
+    private static final Set<Class<?>> OPEN_TYPES = Set.of(Object.class, Record.class, Serializable.class, KryoSerializable.class, scala.Product.class);
 
     /** What the declaration of a field shows. */
     private enum Content {
@@ -71,12 +76,15 @@ public final class ActorRefReplacer {
         results = results == null ? new IdentityHashMap<>() : results;
         Object result = depth > MAX_DEPTH ? value : results.putIfAbsent(value, value);
         if (result == null) {
-            // The field of a wrapper, such as Scala's Option, has an open type.
-            result = replaceParts(
-                    value, value.getClass().getTypeParameters().length > 0 ? Content.OPEN_TYPE : Content.REFS, depth);
-            results.put(value, result);
+            result = replaceParts(value, isData(value) ? Content.OPEN_TYPE : Content.REFS, depth);
+results.put(value, result);
         }
         return result;
+    }
+
+    /** Returns whether it is an object of the application, or a wrapper such as Scala's {@code Option}. */
+    private static boolean isData(Object value) {
+        return value instanceof Record || value instanceof KryoSerializable || value.getClass().getTypeParameters().length > 0 || !ClassPathIndex.isLibraryClass(value.getClass());
     }
 
     /** @param least what a field must declare to be searched */
@@ -127,7 +135,7 @@ public final class ActorRefReplacer {
 
     /** A value of an open type, such as the payload of an envelope, may be a command with a reference. */
     private static boolean isOpen(Class<?> type) {
-        return type == Object.class
+        return OPEN_TYPES.contains(type)
                 || (!Modifier.isFinal(type.getModifiers()) && !type.isSealed() && !ClassPathIndex.isLibraryClass(type));
     }
 }

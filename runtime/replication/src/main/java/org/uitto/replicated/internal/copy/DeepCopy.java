@@ -100,8 +100,16 @@ public final class DeepCopy {
         return sharedPlaces;
     }
 
-    /** Returns the fields in which the original holds a view of one of its mutable collections. */
+    /** Returns the fields in which the original holds a view of one of its mutable collections, unless a record's constructor restores it. */
     public Set<ViewOfPart> viewsOfParts() {
+        Set<ViewOfPart> found = allViewsOfParts();
+        if (!found.isEmpty() && isComplete) {
+            found.removeAll(new DeepCopy(value, DeclaredType.UNKNOWN, maxSize).allViewsOfParts());
+        }
+        return found;
+    }
+
+    private Set<ViewOfPart> allViewsOfParts() {
         IdentityHashMap<Object, Copied> mutable = copied;
         return views == null || mutable == null
                 ? Set.of()
@@ -110,8 +118,8 @@ public final class DeepCopy {
 
     /** A wrapper in a transient field shows the copy of its collection, as the one would that is created after a snapshot. */
     private Object copyCachedWrapper(Object wrapper, DeclaredType declared, FieldModel holder, int depth) {
-        Object wrapped = ViewOfPart.Unwrapper.create().unwrap(wrapper);
-        return wrapped != null && ClassModel.of(wrapped.getClass()).kind() == Kind.COLLECTION
+        Object wrapped = ViewOfPart.Unwrapper.create(false).unwrap(wrapper);
+        return wrapped != null && (wrapped instanceof Map) == (wrapper instanceof Map) && ClassModel.of(wrapped.getClass()).kind() == Kind.COLLECTION
                 ? CollectionViews.like(wrapper, copy(wrapped, declared, holder, depth))
                 : incomplete(wrapper);
     }

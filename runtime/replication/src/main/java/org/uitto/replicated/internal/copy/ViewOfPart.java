@@ -1,5 +1,10 @@
 package org.uitto.replicated.internal.copy;
 
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.HashMap;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
@@ -61,44 +66,24 @@ public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
      */
     static Set<ViewOfPart> find(
             Map<Object, FieldModel> views, Set<Object> mutable, Function<Object, @Nullable FieldModel> holders) {
-        Map<Integer, List<Object>> bySize = mutable.stream()
-                .filter(each -> ClassModel.isCollection(each.getClass()) && !views.containsKey(each))
-                .collect(Collectors.groupingBy(ViewOfPart::sizeOf));
+        List<Object> parts = mutable.stream().filter(each -> ClassModel.isCollection(each.getClass()) && !views.containsKey(each)).toList();
+        Set<Integer> sizes = parts.stream().map(ViewOfPart::sizeOf).collect(Collectors.toSet());
+        Map<FieldModel, Unwrapper> byHolder = new HashMap<>();
+        views.forEach((view, holder) -> {
+            if (view instanceof SortedMap || sizes.contains(sizeOf(view))) {
+                byHolder.computeIfAbsent(holder, any -> Unwrapper.create(true)).unwrap(view);
+            }
+        });
         Set<ViewOfPart> found = new HashSet<>();
-        Unwrapper unwrapper = null;
-        for (Map.Entry<Object, FieldModel> view : views.entrySet()) {
-            List<Object> candidates = bySize.get(sizeOf(view.getKey()));
-            if (candidates == null) {
-                continue;
-            }
-            unwrapper = unwrapper == null ? Unwrapper.create() : unwrapper;
-            Object wrapped = unwrapper.unwrap(view.getKey());
-            if (wrapped != null) {
-                boolean isPart = mutable.contains(wrapped) && !views.containsKey(wrapped);
-                (isPart ? Stream.of(wrapped) : possibleOwners(view.getKey(), wrapped, candidates))
-                        .forEach(part -> found.add(new ViewOfPart(
-                                view.getValue(), new FieldLocation(holders.apply(part), part.getClass()))));
-            }
-        }
+        byHolder.forEach((holder, unwrapper) -> parts.stream().filter(unwrapper::hasFound)
+                .forEach(part -> found.add(new ViewOfPart(holder, new FieldLocation(holders.apply(part), part.getClass())))));
         return found;
     }
 
-    /** The JDK reveals neither the map of a {@code keySet} or {@code values} nor a wrapped {@code EnumSet}, so any with the same elements counts. */
-    private static Stream<Object> possibleOwners(Object view, Object wrapped, List<Object> candidates) {
-        Class<?> owner = wrapped.getClass().getEnclosingClass();
-        if (owner == null || !(owner == EnumSet.class || Map.class.isAssignableFrom(owner))) {
-            return Stream.empty();
-        }
-        List<Object> elements = partsOf(view);
-        return candidates.stream().filter(owner::isInstance).filter(candidate -> {
-            Set<Object> parts = identitySet();
-            parts.addAll(partsOf(candidate));
-            return parts.containsAll(elements);
-        });
-    }
-
-    private static List<Object> partsOf(Object value) {
-        return Arrays.asList(ClassModel.of(value.getClass()).partsOf(value));
+    /** Returns whether {@code place} is that of the viewed collection, which a serializer may have read as another class. */
+    public boolean shows(FieldLocation place) {
+        return Objects.equals(place.holder(), viewed.holder())
+                && (Map.class.isAssignableFrom(viewed.type()) ? Map.class : Collection.class).isAssignableFrom(place.type());
     }
 
     private static int sizeOf(Object collection) {
@@ -111,16 +96,20 @@ public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
 
     /** Finds the collection in a wrapper of {@link Collections}. Only its serialized form exposes that; no bytes are kept or read. */
     static final class Unwrapper extends ObjectOutputStream {
+        private final boolean followsRanges;
+        private final Set<Object> found = identitySet();
         private @Nullable Object wrapped;
 
-        private Unwrapper() throws IOException {
+        private Unwrapper(boolean followsRanges) throws IOException {
             super(OutputStream.nullOutputStream());
-            enableReplaceObject(true);
+            this.followsRanges = followsRanges;
+enableReplaceObject(true);
         }
 
-        static Unwrapper create() {
+        /** @param followsRanges whether to find the map of a {@code headMap} or the like, too */
+static Unwrapper create(boolean followsRanges) {
             try {
-                return new Unwrapper();
+                return new Unwrapper(followsRanges);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -138,14 +127,26 @@ public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
             return wrapped;
         }
 
+        /** Returns whether one of the unwrapped views shows this very collection. Must be called only once for each. */
+        boolean hasFound(Object part) {
+            if (part instanceof EnumSet) { // Only a proxy is exposed, but the stream remembers the set.
+                return unwrap(part) == null;
+            }
+            // A map of the JDK creates each of its views only once.
+            return found.contains(part)
+                    || (part instanceof Map<?, ?> map && Stream.of(map.keySet(), map.values(), map.entrySet()).anyMatch(found::contains))
+                    || (part instanceof NavigableMap<?, ?> sorted && found.contains(sorted.descendingKeySet()));
+        }
+
         @Override
         protected @Nullable Object replaceObject(Object object) {
-            if (object instanceof Serializable
-                    && object.getClass().getEnclosingClass() == Collections.class
-                    && CollectionViews.isView(object)) {
+            Class<?> owner = object.getClass().getEnclosingClass();
+            if (object instanceof Serializable && (owner == Collections.class || (followsRanges && owner == TreeMap.class))
+            && CollectionViews.isView(object)) {
                 return object;
             }
-            wrapped = wrapped == null ? object : wrapped;
+            found.add(object);
+wrapped = wrapped == null ? object : wrapped;
             return null;
         }
     }

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.effect;
 
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.Set;
 import org.uitto.kryo.KryoCodec;
@@ -23,4 +24,9 @@ public record CommandDescription(
                 digest.removedPlaces(),
                 digest.unorderedPlaces());
     }
+
+/** Returns this description with one more removed place. */
+public CommandDescription withRemoved(int place) {
+ return new CommandDescription(content, classes, classId, isSupplied, Stream.concat(removed.stream(), Stream.of(place)).toList(), unordered);
+}
 }

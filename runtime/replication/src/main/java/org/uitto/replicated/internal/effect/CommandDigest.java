@@ -1,5 +1,7 @@
 package org.uitto.replicated.internal.effect;
 
+import org.uitto.kryo.internal.schema.RecordField;
+import java.util.Objects;
 import static org.uitto.kryo.internal.StructuralChecksum.combine;
 import static org.uitto.kryo.internal.StructuralChecksum.ofText;
 
@@ -61,7 +63,7 @@ public final class CommandDigest {
             FieldModel field, long name, @Nullable Object absent, boolean isDeclaredOrdered, boolean isOnlyForKryo) {}
 
     /** @param definition a hash of the names and types in the class */
-    private record Description(List<Property> properties, List<String> removed, long definition) {}
+    private record Description(List<Property> properties, List<String> removed, long definition, boolean reusesName) {}
 
     /** The classes that the declarations of a command and of its sealed supertypes name, and a hash of their definitions. */
     private record Family(Set<Class<?>> classes, long definition) {}
@@ -94,6 +96,7 @@ public final class CommandDigest {
 
     private final boolean countsEmpty;
     private boolean hasAbsentOptional;
+private boolean isAmbiguous;
     private final long content;
 
     /**
@@ -121,6 +124,14 @@ public final class CommandDigest {
     /** Returns whether a field holds an empty {@code Optional}, or null in place of one. */
     public boolean hasAbsentOptional() {
         return hasAbsentOptional;
+    }
+
+    /**
+     * Returns whether a different command of another version of its classes may have the same content: a former name is reused, or a field
+     * holds null where its default is an empty {@code Optional}, or the reverse.
+     */
+    public boolean isAmbiguous() {
+        return isAmbiguous;
     }
 
     /** Returns a hash that differs between versions of the command's classes. */
@@ -249,6 +260,7 @@ public final class CommandDigest {
         boolean isEmpty = EMPTY.stream()
                 .anyMatch(empty -> part == null ? property.field.type().isInstance(empty) : empty.equals(part));
         hasAbsentOptional |= isEmpty;
+isAmbiguous |= isEmpty && !Objects.equals(part, RecordField.absent(property.field.type()));
         return part == null || isIgnored(part) || (isEmpty && !countsEmpty);
     }
 
@@ -281,7 +293,8 @@ public final class CommandDigest {
         if (!family.classes.contains(type)) {
             otherClasses.add(type);
         }
-        int id = codec.explicitIdOf(value.getClass());
+        isAmbiguous |= DESCRIPTIONS.get(type).reusesName;
+int id = codec.explicitIdOf(value.getClass());
         return id < 0 ? ofText(KryoCodec.firstNameOf(type)) : combine(11, id);
     }
 
@@ -314,7 +327,8 @@ public final class CommandDigest {
         return new Description(
                 properties,
                 removed == null ? List.of() : List.of(removed.value()),
-                combine(ofText(type.getName()), definition));
+                combine(ofText(type.getName()), definition),
+ properties.stream().anyMatch(each -> each.name == ofText(each.field.name()) && !formerNameOf(each.field).equals(each.field.name())));
     }
 
     /** Returns the hash of the first former name, unless another field has that name. One of a superclass may have the same name. */

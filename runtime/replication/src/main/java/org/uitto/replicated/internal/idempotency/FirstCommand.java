@@ -27,6 +27,9 @@ record FirstCommand(
         long fingerprint, @Nullable CommandDescription description, byte[] bytes, boolean hasCallersClasses) {
     private static final byte[] NOT_KEPT = {};
 
+    /** Among the removed places, it marks a command that {@linkplain CommandDigest#isAmbiguous is ambiguous}. Release 0.5 finds no such place. */
+    private static final int AMBIGUOUS = 0;
+
     /** The result of a comparison. */
     enum Match {
         SAME,
@@ -58,11 +61,16 @@ record FirstCommand(
             }
         }
         boolean isKept = bytes.length > 0 && bytes.length <= maxBytes;
-        return new FirstCommand(
-                command.fingerprint(),
-                description,
-                isKept ? bytes : NOT_KEPT,
-                isKept && description != null && hasClasses(codec, command, description));
+        if (description == null || description.isSupplied()) {
+            return new FirstCommand(command.fingerprint(), description, isKept ? bytes : NOT_KEPT, false);
+        }
+        CommandDigest digest = digestOf(codec, command);
+        return new FirstCommand(command.fingerprint(), digest.isAmbiguous() ? description.withRemoved(AMBIGUOUS) : description,
+                isKept ? bytes : NOT_KEPT, isKept && digest.classes() == description.classes());
+    }
+
+    private static CommandDigest digestOf(KryoCodec codec, KeyedCommand command) {
+        return new CommandDigest(codec, command.message(), Set.of(), Set.of(), false);
     }
 
     FirstCommand withoutBytes() {
@@ -99,17 +107,8 @@ record FirstCommand(
         } else if (first.isSupplied() && second.isSupplied()) {
             return hasSameFingerprint ? Match.SAME : Match.DIFFERENT;
         } else if (first.content() == second.content()) {
-            // The content is the same for null and an empty Optional, but the checksum of protocol version 4 is not.
-            boolean mayDiffer = !hasSameFingerprint
-                    && !first.isSupplied()
-                    && !second.isSupplied()
-                    && first.classes() == second.classes()
-                    && new CommandDigest(codec, repeat.message(), Set.of(), Set.of(), false).hasAbsentOptional();
-            if (!mayDiffer) {
-                return Match.SAME;
-            }
-            return hasCallersClasses ? compareValues(codec, repeat, second, true) : Match.UNKNOWN;
-        } else if (first.isSupplied() || second.isSupplied()) { // Such commands may differ in what does not count.
+            return first.isSupplied() || second.isSupplied() ? Match.SAME : compareEqualContent(codec, repeat, first, second);
+} else if (first.isSupplied() || second.isSupplied()) { // Such commands may differ in what does not count.
             return compareValues(codec, repeat, second, false) == Match.SAME ? Match.SAME : Match.UNKNOWN;
         } else if (first.classId() != second.classId() && first.classId() >= 0 && second.classId() >= 0) {
             return Match.DIFFERENT;
@@ -122,6 +121,26 @@ record FirstCommand(
         }
         Match match = compareValues(codec, repeat, second, false);
         return match == Match.UNKNOWN && haveSameClasses ? Match.DIFFERENT : match;
+    }
+
+    /** The content tells neither null from an empty {@code Optional}, as the fingerprint does, nor the two uses of a reused name. */
+    private Match compareEqualContent(KryoCodec codec, KeyedCommand repeat, CommandDescription first, CommandDescription second) {
+        boolean hasSameFingerprint = fingerprint == repeat.fingerprint();
+        if (first.classes() == second.classes()) {
+            if (hasSameFingerprint || !digestOf(codec, repeat).hasAbsentOptional()) {
+                return Match.SAME;
+            }
+            return hasCallersClasses ? compareValues(codec, repeat, second, true) : Match.UNKNOWN;
+        }
+        boolean isAmbiguous = first.removed().contains(AMBIGUOUS) || digestOf(codec, repeat).isAmbiguous();
+        if (hasSameFingerprint && !isAmbiguous) {
+            return Match.SAME;
+        }
+        return switch (compareValues(codec, repeat, second, true)) {
+            case SAME -> Match.SAME;
+            case DIFFERENT -> hasCallersClasses ? Match.DIFFERENT : Match.UNKNOWN; // The first leader may have skipped a field.
+            default -> isAmbiguous ? Match.UNKNOWN : Match.SAME;
+        };
     }
 
     /** Compares both commands as this node's classes read them, without what either caller has removed or left unordered. */

@@ -48,6 +48,7 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.idempotency.FirstCommand.Match;
 
 /** Compares commands between two releases of an application, each of which may be a caller or a leader. */
+@SuppressWarnings("NullableOptional") // Applications have such commands.
 class FirstCommandTest {
     public interface Json {}
 
@@ -73,7 +74,11 @@ class FirstCommandTest {
 
         record Sent(@Formerly("sum") long cents) {}
 
-        record Tours(List<Plan> plans) {}
+        record Patch(@Nullable Optional<String> note, long price) {}
+
+record Offer(long price) {}
+
+record Tours(List<Plan> plans) {}
 
         public record Rename(String name, int age, Collection<String> roles, Map<String, Integer> scores)
                 implements Json {}
@@ -113,6 +118,10 @@ class FirstCommandTest {
         record Login(String user, @JsonIgnore String password) {}
 
         record Sent(long cents) {}
+
+record Patch(@Nullable Optional<String> note, long price, int added) {}
+
+record Offer(long price, @Formerly("price") long net) {}
 
         public record SetName(
                 String first, String last, long age, Collection<String> roles, Map<String, Integer> scores)
@@ -200,7 +209,7 @@ class FirstCommandTest {
             Old.Tip.class,
             Old.Plan.class,
             Old.Login.class,
-            Old.Sent.class,
+            Old.Sent.class, Old.Patch.class, Old.Offer.class,
             Old.Tours.class);
     private static final Release NEW = Release.of(
             Forward.class,
@@ -212,7 +221,7 @@ class FirstCommandTest {
             New.Tip.class,
             New.Plan.class,
             New.Login.class,
-            New.Sent.class);
+            New.Sent.class, New.Patch.class, New.Offer.class);
     private static final List<Release> BOTH = List.of(OLD, NEW);
     private static final int KEPT = 1 << 16;
 
@@ -317,6 +326,27 @@ class FirstCommandTest {
             check(SAME, BOTH, 0, plan.apply(empty), plan.apply(empty));
         }
         check(SAME, BOTH, 0, plan.apply(null), plan.apply(null));
+    }
+
+    private static void checkNeverSame(Object old, Object changed) throws Exception {
+        assertEquals(DIFFERENT, compare(described(old), OLD, described(changed), NEW, KEPT));
+        assertEquals(DIFFERENT, compare(described(changed), NEW, described(old), OLD, KEPT));
+        assertEquals(UNKNOWN, compare(described(old), NEW, described(changed), NEW, KEPT));
+        check(UNKNOWN, List.of(NEW), 0, described(old), described(changed));
+    }
+
+    @Test
+    void nullDiffersFromAnEmptyOptionalOfAnotherRelease() throws Exception {
+        checkNeverSame(new Old.Patch(null, 1), new New.Patch(Optional.empty(), 1, 0));
+        checkNeverSame(new Old.Patch(Optional.empty(), 1), new New.Patch(null, 1, 0));
+        check(SAME, new Old.Patch(null, 1), new New.Patch(null, 1, 0));
+        check(SAME, BOTH, 0, described(new Old.Patch(Optional.empty(), 1)), described(new New.Patch(Optional.empty(), 1, 0)));
+    }
+
+    @Test
+    void aFieldThatReusesANameIsNotTheRenamedOne() throws Exception {
+        checkNeverSame(new Old.Offer(5), new New.Offer(5, 0));
+        check(SAME, new Old.Offer(5), new New.Offer(0, 5));
     }
 
     @Test

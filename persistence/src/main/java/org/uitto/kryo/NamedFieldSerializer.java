@@ -1,5 +1,7 @@
 package org.uitto.kryo;
 
+import org.slf4j.LoggerFactory;
+import java.util.HashSet;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -47,7 +49,8 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     /** The instance of a Scala {@code object}, which replaces what was read; null for any other class. */
     private final @Nullable T module;
 
-    private boolean isSingletonResolved;
+    private final Set<Field> reportedFields = new HashSet<>();
+private boolean isSingletonResolved;
     private @Nullable T singleton;
 
     NamedFieldSerializer(Class<T> type, UittoKryo kryo) {
@@ -183,11 +186,15 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     }
 
     /** Replaces what a constructor has assigned, which may differ with each call, unless that is an empty collection or optional value. */
-    private static void setDefault(Field field, Object object) throws IllegalAccessException {
+    private void setDefault(Field field, Object object) throws IllegalAccessException {
         Object assigned = field.get(object);
         CollectionContents contents = assigned == null ? null : CollectionContents.of(assigned);
         if (contents == null || contents.items().iterator().hasNext()) {
             field.set(object, RecordField.absent(field.getType()));
+if (assigned != null && !assigned.equals(field.get(object)) && reportedFields.add(field)) {
+ LoggerFactory.getLogger(NamedFieldSerializer.class).warn("Older data lacks the field {} of {}, which is therefore read as {}."
+ + " Uitto 0.5 kept the result of its initializer; see docs/operate/upgrade.md if you rely on that.", field.getName(), field.getDeclaringClass().getName(), field.get(object));
+}
         }
     }
 

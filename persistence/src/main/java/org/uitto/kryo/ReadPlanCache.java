@@ -60,8 +60,9 @@ final class ReadPlanCache {
         }
         if (isOtherVersion) {
             context.reportOtherVersion(type);
-            requireMigration();
-        }
+            }
+if (latestSchema != own) {
+requireMigration(); }
         latest.requireReadable();
         return latest;
     }

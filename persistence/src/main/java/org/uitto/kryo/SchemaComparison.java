@@ -108,7 +108,7 @@ final class SchemaComparison {
         if (own.form() == ClassSchema.Form.CONSTANT) {
             compareConstants(type, written);
         } else if (written.parts().stream().anyMatch(part -> !part.formerNames().isEmpty())) {
-            versionsOf(written).forEach(older -> compareThrough(type, own, written, older));
+            versionsOf(written).forEach(older -> found.addAll(FieldMatching.lostRenames(type.getName(), own, written, older)));
         }
     }
 
@@ -130,33 +130,6 @@ final class SchemaComparison {
                         written,
                         name,
                         EnumByNameSerializer.describeUnknown(type, name, writer));
-            }
-        }
-    }
-
-    /** Finds the values of {@code older} that would go to a field that reuses their name, because only {@code renaming} has the annotation. */
-    private void compareThrough(Class<?> type, ClassSchema own, ClassSchema renaming, ClassSchema older) {
-        FieldMatching direct = new FieldMatching(own, older);
-        FieldMatching first = new FieldMatching(renaming, older);
-        FieldMatching second = new FieldMatching(own, renaming);
-        for (int i = 0; i < older.parts().size(); i++) {
-            int between = first.target(i);
-            if (between != FieldMatching.NONE
-                    && direct.target(i) != FieldMatching.NONE
-                    && direct.target(i) != second.target(between)) {
-                String name = older.parts().get(i).name();
-                String renamed = renaming.parts().stream()
-                        .filter(part -> part.formerNames().contains(name))
-                        .map(FieldSchema::name)
-                        .findFirst()
-                        .orElse(renaming.parts().get(between).name());
-                add(
-                        Kind.UNREADABLE,
-                        older,
-                        name,
-                        "The component " + name + " of " + type.getName() + " was renamed to " + renamed
-                                + ", and another one has its name, which would get its values. Keep " + renamed
-                                + " with @Formerly(\"" + name + "\").");
             }
         }
     }

@@ -1,5 +1,8 @@
 package org.uitto.kryo;
 
+import org.uitto.kryo.internal.DeclaredType;
+import java.lang.reflect.Field;
+import java.util.Arrays;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import java.lang.reflect.Modifier;
@@ -37,11 +40,12 @@ final class SchemaFieldMapping {
      *
      * @param conversion null if it is skipped
      * @param omission null if it is declared as removed
+     * @param checked the local type, if its elements may have been stored as other classes
      */
     private record Step(
             int target,
             @Nullable FieldConversion conversion,
-            @Nullable Omission omission) {}
+            @Nullable Omission omission, @Nullable DeclaredType checked) {}
 
     private final Class<?> type;
     private final ClassSchema own;
@@ -123,7 +127,7 @@ final class SchemaFieldMapping {
         Step step = steps.get(i);
         return step.conversion != null
                 && step.conversion.fit() == FieldConversion.Fit.ALL
-                && !step.conversion.isNumeric()
+                && !step.conversion.isNumeric() && step.checked == null
                 && stored.kind() == own.parts().get(step.target).kind();
     }
 
@@ -145,7 +149,7 @@ final class SchemaFieldMapping {
             return stored;
         }
         Object value = RecordField.read(stored.kind(), kryo, input);
-        if (!step.conversion.accepts(value)) {
+        if (!step.conversion.accepts(value) || (step.checked != null && !step.checked.isInstance(value))) {
             throw new UnknownTypeException(
                     Objects.requireNonNull(step.omission),
                     retypedMessage(stored, own.parts().get(step.target))
@@ -174,9 +178,9 @@ final class SchemaFieldMapping {
             if (target != SKIPPED) {
                 addConversion(stored, target);
             } else if (own.removed().contains(stored.name())) {
-                steps.add(new Step(SKIPPED, null, null));
+                steps.add(new Step(SKIPPED, null, null, null));
             } else {
-                steps.add(new Step(SKIPPED, null, omissionOf(stored)));
+                steps.add(new Step(SKIPPED, null, omissionOf(stored), null));
                 gone.add(stored);
             }
             isSame &= target == i && isUnchanged(i);
@@ -193,15 +197,16 @@ final class SchemaFieldMapping {
 
     private void addConversion(FieldSchema stored, int target) {
         FieldSchema local = own.parts().get(target);
-        FieldConversion conversion = FieldConversion.of(stored, local, classOf(local), table);
-        steps.add(new Step(
-                target,
+        FieldConversion conversion = FieldConversion.of(stored, local, fieldOf(local).getType(), table);
+        DeclaredType declared = DeclaredType.of(fieldOf(local).getGenericType());
+boolean checksElements = !declared.arguments().isEmpty() && !Arrays.equals(stored.declaredIds().toArray(), local.declaredIds().toArray());
+steps.add(new Step(target,
                 conversion,
                 new Omission(
                         own.id(),
                         local.name(),
-                        "a value that does not fit " + local.name() + " of " + type.getName())));
-        String remedy = " Restore its type, and add a component with a new name instead.";
+                        "a value that does not fit " + local.name() + " of " + type.getName()), checksElements ? declared : null));
+String remedy = " Restore its type, and add a component with a new name instead.";
         if (conversion.fit() == FieldConversion.Fit.NONE) {
             add(Kind.UNREADABLE, local.name(), retypedMessage(stored, local) + remedy);
         } else if (conversion.fit() == FieldConversion.Fit.SOME) {
@@ -268,14 +273,13 @@ final class SchemaFieldMapping {
                         && (FieldConversion.widens(from, to) || (from == to && stored.kind() != local.kind())));
     }
 
-    /** Returns the class of a local field. A superclass may have another field with the same name. */
-    private Class<?> classOf(FieldSchema local) {
+    /** Returns a local field. A superclass may have another field with the same name. */
+    private Field fieldOf(FieldSchema local) {
         return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
                 .flatMap(holder -> Stream.of(holder.getDeclaredFields()))
                 .filter(field -> field.getName().equals(local.name()) && !Modifier.isStatic(field.getModifiers()))
                 .max(Comparator.comparing(field -> local.equals(NamedFieldSerializer.schemaOf(field, table))))
-                .orElseThrow()
-                .getType();
+                .orElseThrow();
     }
 
     private void add(Kind kind, String part, String text) {
@@ -289,7 +293,7 @@ final class SchemaFieldMapping {
         return "The component " + local.name() + " of " + type.getName()
                 + " has another type here than where it was written: "
                 + (local.declaredIds().count() == 1 && local.declaredId() == FieldSchema.ANY_CLASS
-                        ? classOf(local).getSimpleName()
+                        ? fieldOf(local).getType().getSimpleName()
                         : local.describe(table))
                 + ", not " + stored.describe(table) + ".";
     }

@@ -1,5 +1,6 @@
 package org.uitto.kryo;
 
+import org.uitto.kryo.internal.schema.ClassVersions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -312,4 +313,29 @@ final class ClassEditsTest {
         assertEquals("UNKNOWN_FIELD lines", compare(Price.class, stored));
         assertEquals("UNKNOWN_CLASS, UNKNOWN_CLASS", compare(Price.class, stored.subList(1, 3)));
     }
+
+record Anything(Map<String, List<Object>> all) {}
+
+record Texts(Map<String, List<String>> all) {}
+
+@Test
+void refusesAnElementThatDoesNotFit() throws Exception {
+ assertBothWays(new Anything(Map.of("a", List.of("b"))), new Texts(Map.of("a", List.of("b"))));
+ assertRefused(new Anything(Map.of("a", List.of("b", 1))), Texts.class, "does not fit");
+}
+
+record RenamedOtherwise(@Formerly("price") long amount) {}
+
+@Test
+void aReplicaRemembersAFormerNameThatWasReused() throws Exception {
+ read(new Price(5), Reused.class);
+ ClassSchema oldest = codec(Price.class).describe(ID);
+
+ for (Class<?> reader : List.of(Unannotated.class, RenamedAgain.class, RenamedOtherwise.class, Price.class)) {
+  ClassVersions versions = codec(reader, Phase.class).schemas().versions();
+  versions.restore(codec(Reused.class).schemas().versions().toBytes());
+
+  assertEquals(reader == Unannotated.class ? Optional.of(true) : Optional.empty(), versions.missingMigration(id -> oldest).map(text -> text.contains("Keep net with @Formerly")));
+ }
+}
 }

@@ -126,6 +126,19 @@ public final class DeclaredType {
         return arguments.size() == count ? arguments.get(index) : UNKNOWN;
     }
 
+    /** Returns whether {@code value} is null or of this type, as must be the elements of a library's container, at any depth. */
+    public boolean isInstance(@Nullable Object value) {
+        if (value == null || !raw.isInstance(value)) {
+            return value == null;
+        }
+        // The arguments of a multimap, or of an application's collection, need not be the types of its items.
+        boolean declaresItems = !arguments.isEmpty() && ClassPathIndex.isLibraryClass(raw) && !raw.getName().endsWith("Multimap");
+        CollectionContents contents = declaresItems ? CollectionContents.of(value) : null;
+        return contents == null || contents.toList().stream().allMatch(item -> contents.isMap()
+                ? argument(0, 2).isInstance(contents.keyOf(item)) && argument(1, 2).isInstance(((Map.Entry<?, ?>) item).getValue())
+                : argument(0, 1).isInstance(item));
+    }
+
     /** Returns its class and those of its arguments, at any depth. */
     public Stream<Class<?>> classes() {
         return classes(any -> true);

@@ -1,5 +1,11 @@
 package org.uitto.testkit;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import org.jspecify.annotations.Nullable;
+import java.util.Queue;
+import java.util.SortedMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -299,4 +305,44 @@ class ReleasedSchemasTest {
                 List.of(new Owner("ann"), Optional.of(1L), List.of(new NextItem(2, NextSize.BIG)), cart.paid, false),
                 List.of(read.customer, read.tip, read.items, read.paid, read.isAdded));
     }
+
+record Shelf(Map<String, Long> counts, List<String> tags, Collection<Long> ids) {}
+
+record NarrowShelf(SortedMap<String, Long> counts, @Formerly("tags") List<Payment> paid, Queue<Long> ids) {}
+
+record WideShelf(Object counts, Collection<CharSequence> tags, Iterable<? extends Number> ids) {}
+
+@Test
+void findsTheChangesOfTypesThatNoSchemaShows() throws IOException {
+ release(withIds(Shelf.class));
+
+ assertRefused(withIds(NarrowShelf.class), "is no java.util.SortedMap", "The component paid", "is no java.util.Queue");
+ release(withIds(WideShelf.class));
+}
+
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+interface Unlisted {}
+
+@JsonTypeName("card")
+record UnlistedCard(String number) implements Unlisted {}
+
+enum ReusedSize { SMALL, LARGE, @JsonAlias("LARGE") MEDIUM }
+
+static final class Box { @Nullable Item item; }
+
+static final class FlatBox { @JsonUnwrapped @Nullable Item item; }
+
+record Offer(long price, Size size, int stock, List<Offer> parts, Payment paid, Box box) implements Cbor {}
+
+record BadOffer(@JsonAlias("price") long net, long price, ReusedSize size, @JsonIgnore int stock, List<Item> parts, Unlisted paid, FlatBox box, @JsonProperty(required = true) int tax) implements Cbor {}
+
+@Test
+void findsTheAnnotationsWithWhichJacksonMisreadsOldData() throws IOException {
+ release(check("", Offer.class));
+ edit("$Offer#", "$BadOffer#");
+
+ assertRefused(check("", BadOffer.class), "price needs another name", "size.LARGE needs another name", "stock no longer exists", "parts[] is now", "paid(type=card) no longer exists", "box.item no longer exists", "tax is required");
+ Files.delete(file());
+ release(check("", BadOffer.class));
+}
 }

@@ -1,5 +1,11 @@
 package org.uitto.replicated.internal.codec;
 
+import org.uitto.kryo.internal.schema.ConstantNames;
+import org.uitto.kryo.internal.schema.FieldMatching;
+import org.uitto.kryo.internal.schema.FieldSchema;
+import org.uitto.kryo.internal.schema.ClassSchema;
+import java.util.stream.Collectors;
+import java.util.LinkedHashMap;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.lang.reflect.Field;
@@ -33,10 +39,13 @@ import org.uitto.kryo.internal.ValueBuilder;
  *
  * <p>Layout: the class name, the message, the optional cause, the count of fields, and for each its name and, after their length, the bytes of
  * its value. A value is a kind (1 byte) followed by nothing for null, a {@link StoredValue}, the name of an enum constant, or the fields of a record.
+ * Former names are stored where release 0.5 ignores them: those of a field as a further, empty one named {@code name<former}, and those of
+ * constants as a schema after the name.
  */
 final class ExceptionCodec {
     private static final Logger LOG = LoggerFactory.getLogger(ExceptionCodec.class);
     private static final int MAX_DEPTH = 8;
+private static final String FORMERLY = "<";
 
     private static final byte NULL = 0;
     private static final byte VALUE = 1;
@@ -105,11 +114,13 @@ final class ExceptionCodec {
 
     private void writeFields(Output output, List<FieldModel> fields, Object owner, int depth)
             throws KryoSerializationException {
-        output.writeVarInt(fields.size(), true);
+        List<String> renames = fields.stream().flatMap(field -> formerNamesOf(field).stream().distinct().map(former -> field.name() + FORMERLY + former)).toList();
+output.writeVarInt(renames.size() + fields.size(), true);
+for (String rename : renames) { output.writeString(rename); output.writeVarInt(0, true); }
         for (FieldModel field : fields) {
             Output value = new Output(64, -1);
             writeValue(value, field.type(), field.read(owner), depth);
-            output.writeString(storedNameOf(field.field()));
+            output.writeString(field.name());
             output.writeVarInt(value.position(), true);
             output.writeBytes(value.toBytes());
         }
@@ -121,12 +132,12 @@ final class ExceptionCodec {
             output.writeByte(NULL);
         } else if (declared.isEnum() && !isKnownEverywhere(declared)) {
             output.writeByte(CONSTANT);
-            output.writeString(ClassModel.of(declared).constants().stream()
-                    .filter(each -> each.name().equals(((Enum<?>) value).name()))
-                    .map(each -> storedNameOf(each.field()))
-                    .findFirst()
-                    .orElseThrow());
-        } else if (declared.isRecord() && !isKnownEverywhere(declared) && depth < MAX_DEPTH) {
+            output.writeString(((Enum<?>) value).name());
+ConstantNames renamed = constantsOf(declared).renamed();
+if (!renamed.formerNames().isEmpty()) {
+ renamed.addTo(new ClassSchema(0, ClassSchema.Form.CONSTANT, List.of(), List.of())).write(output);
+}
+} else if (declared.isRecord() && !isKnownEverywhere(declared) && depth < MAX_DEPTH) {
             output.writeByte(RECORD);
             writeFields(output, ClassModel.of(declared).fields(), value, depth + 1);
         } else {
@@ -171,8 +182,8 @@ final class ExceptionCodec {
         }
         List<FieldModel> fields = fieldsOf(type);
         Throwable exception = ExceptionBuilder.create(type, message, cause, false);
-        for (FieldModel field : fields) {
-            Input value = valueOf(field.field(), values);
+        Map<FieldModel, Input> matched = match(fields, values);
+for (FieldModel field : fields) { Input value = matched.get(field);
             if (value != null) {
                 field.field().set(exception, readValue(value, field.type(), 0));
             }
@@ -180,33 +191,43 @@ final class ExceptionCodec {
         return exception;
     }
 
-    /** Returns the stored value of a field, under its present or a former name. */
-    private static @Nullable Input valueOf(Field field, Map<String, Input> values) {
-        return namesOf(field)
-                .map(values::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+    /** Assigns the stored values to fields, by the present and former names of either version. */
+    private Map<FieldModel, Input> match(List<FieldModel> fields, Map<String, Input> values) {
+        List<String> stored = values.keySet().stream().filter(name -> !name.contains(FORMERLY)).toList();
+        FieldMatching matching = new FieldMatching(
+            schemaOf(fields.stream().map(field -> named(field.name(), formerNamesOf(field)))),
+            schemaOf(stored.stream().map(name -> named(name, values.keySet().stream().filter(key -> key.startsWith(name + FORMERLY)).map(key -> key.substring(name.length() + 1)).toList()))));
+        if (!matching.ambiguousNames().isEmpty()) {
+            throw new IllegalArgumentException("the names " + matching.ambiguousNames() + " have belonged to several fields");
+        }
+        Map<FieldModel, Input> matched = new HashMap<>();
+        for (int i = 0; i < stored.size(); i++) {
+            if (matching.target(i) != FieldMatching.NONE) {
+                matched.put(fields.get(matching.target(i)), values.get(stored.get(i)));
+            }
+        }
+        return matched;
     }
 
-    private static Stream<String> namesOf(Field field) {
-        return Stream.concat(Stream.of(storedNameOf(field)), formerNamesOf(field));
+    private FieldSchema named(String name, List<String> formerNames) {
+        return FieldSchema.of(name, formerNames, Object.class, Object.class, kryo.registrations());
     }
 
-    /** Marks a field or constant that reuses the former name of another, because no schema tells the two apart. */
-    private static String storedNameOf(Field field) {
-        boolean isReused = Stream.of(field.getDeclaringClass().getDeclaredFields())
-                .anyMatch(other -> !other.equals(field) && formerNamesOf(other).anyMatch(field.getName()::equals));
-        return field.getName() + (isReused ? "'" : "");
+    private static ClassSchema schemaOf(Stream<FieldSchema> fields) {
+        return new ClassSchema(0, ClassSchema.Form.FIELDS, fields.toList(), List.of());
     }
 
-    private static Stream<String> formerNamesOf(Field field) {
-        Formerly formerly = field.getAnnotation(Formerly.class);
-        return formerly == null ? Stream.empty() : Stream.of(formerly.value());
+    private static ConstantNames constantsOf(Class<?> type) {
+        return new ConstantNames(ClassModel.of(type).constants().stream().collect(Collectors.toMap(FieldModel::name, ExceptionCodec::formerNamesOf)));
+    }
+
+    private static List<String> formerNamesOf(FieldModel field) {
+        Formerly formerly = field.field().getAnnotation(Formerly.class);
+        return formerly == null ? List.of() : List.of(formerly.value());
     }
 
     private static Map<String, Input> readFields(Input input) {
-        Map<String, Input> values = new HashMap<>();
+        Map<String, Input> values = new LinkedHashMap<>();
         for (int left = input.readVarInt(true); left > 0; left--) {
             String name = input.readString();
             int length = input.readVarInt(true);
@@ -223,23 +244,19 @@ final class ExceptionCodec {
         byte kind = input.readByte();
         if (kind == CONSTANT) {
             String name = input.readString();
-            for (Object constant : declared.getEnumConstants()) {
-                if (namesOf(declared.getDeclaredField(((Enum<?>) constant).name()))
-                        .anyMatch(name::equals)) {
-                    return constant;
+            ConstantNames writer = input.position() < input.limit() ? ConstantNames.in(ClassSchema.read(input)) : new ConstantNames(Map.of());
+String own = constantsOf(declared).resolve(name, writer).orElse("");
+for (Object constant : declared.getEnumConstants()) { if (((Enum<?>) constant).name().equals(own)) {
+return constant;
                 }
             }
             throw new IllegalArgumentException(declared.getName() + " has no constant " + name);
         } else if (kind == RECORD && depth < MAX_DEPTH) {
-            Map<String, Input> values = readFields(input);
-            List<@Nullable Object> arguments = new ArrayList<>();
-            for (RecordComponent component : declared.getRecordComponents()) {
-                arguments.add(readValue(
-                        Objects.requireNonNull(valueOf(declared.getDeclaredField(component.getName()), values)),
-                        component.getType(),
-                        depth + 1));
-            }
-            return ValueBuilder.canonicalConstructorOf(declared).newInstance(arguments.toArray());
+            List<FieldModel> fields = ClassModel.of(declared).fields();
+Map<FieldModel, Input> values = match(fields, readFields(input));
+List<@Nullable Object> arguments = new ArrayList<>();
+for (FieldModel field : fields) { arguments.add(readValue(Objects.requireNonNull(values.get(field)), field.type(), depth + 1)); }
+return ValueBuilder.canonicalConstructorOf(declared).newInstance(arguments.toArray());
         }
         return kind == NULL
                 ? null

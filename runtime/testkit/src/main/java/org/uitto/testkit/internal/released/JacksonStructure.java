@@ -1,5 +1,10 @@
 package org.uitto.testkit.internal.released;
 
+import org.uitto.kryo.internal.Reflection;
+import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.ClassModel;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,6 +32,9 @@ final class JacksonStructure {
 
     private final JacksonObject mapper;
     private final JacksonObject config;
+
+/** The types that enclose the one that is being compared. */
+private final Deque<Declared> compared = new ArrayDeque<>();
 
     /**
      * A declared type.
@@ -78,8 +86,11 @@ final class JacksonStructure {
             constants.stream()
                     .filter(each -> !isConstant(each, type))
                     .forEach(each -> found.add(path + " has no constant " + each));
+findReusedConstants(constants, type, path, found);
         } else if (stored instanceof Map<?, ?> parts && !isScalar(type)) {
             Map<String, Declared> present = partsOf(type, true);
+compareAddedProperties(parts.keySet(), present.keySet(), type, path, found);
+compared.push(type);
             new TreeMap<Object, Object>(parts).forEach((key, part) -> {
                 String name = key.toString();
                 String inner = path + (name.startsWith("[") || name.startsWith("(") ? "" : ".") + name;
@@ -91,9 +102,56 @@ final class JacksonStructure {
                     found.add(inner + " no longer exists");
                 }
             });
-        } else if (stored.equals(RECURSIVE) ? isScalar(type) : !holds(type.raw(), stored)) {
+        compared.pop();
+} else if (stored.equals(RECURSIVE) ? !compared.contains(type) : !holds(type.raw(), stored)) {
             found.add(path + " is now " + type.raw().getTypeName() + ", not " + stored);
         }
+    }
+
+    /** Jackson prefers a name to an alias, so old values would go to a property that reuses the name of a renamed one. */
+    private void compareAddedProperties(Set<?> stored, Set<String> present, Declared type, String path, List<String> found) {
+        if (type.javaType.is("isContainerType")) {
+            return;
+        }
+        Set<String> written = partsOf(type, false).keySet();
+        for (JacksonObject property : config.get("introspect", type.javaType).list("findProperties")) {
+            String name = property.get("getName").toString();
+            if (present.contains(name) && !stored.contains(name)) {
+                List<String> aliases = aliasesOf(property).stream().filter(stored::contains).toList();
+                aliases.stream().filter(written::contains).forEach(alias -> found.add(reusedName(path, alias, name)));
+                if (aliases.isEmpty() && property.is("isRequired") && property.is("hasConstructorParameter")) {
+                    found.add(path + "." + name + " is required, but was not stored");
+                }
+            }
+        }
+    }
+
+    private void findReusedConstants(List<?> stored, Declared type, String path, List<String> found) {
+        for (FieldModel constant : ClassModel.of(type.raw()).constants()) {
+            Stream.of(constant.field().getAnnotations())
+                    .filter(each -> each.annotationType().getSimpleName().equals("JsonAlias") && !stored.contains(constant.name()))
+                    .flatMap(each -> Stream.of((String[]) Reflection.call(Reflection.method(each.annotationType(), "value"), each)))
+                    .filter(alias -> stored.contains(alias) && isConstant(alias, type))
+                    .filter(alias -> !mapper.get("convertValue", alias, type.raw()).get("name").toString().equals(constant.name()))
+                    .forEach(alias -> found.add(reusedName(path, alias, constant.name())));
+        }
+    }
+
+    private static String reusedName(String path, String name, String renamed) {
+        return path + "." + name + " needs another name, because it would get the old values of " + renamed;
+    }
+
+    private List<String> aliasesOf(JacksonObject property) {
+        return config.get("getAnnotationIntrospector").list("findPropertyAliases", property.get("getPrimaryMember")).stream().map(JacksonObject::toString).toList();
+    }
+
+    /** A subtype with a logical name is written in any case, but read only if it is registered, as with {@code @JsonSubTypes}. */
+    private boolean isReadableSubtype(Class<?> base, String id) {
+        return config.find("findTypeDeserializer", mapper.get("constructType", base))
+                .flatMap(deserializer -> deserializer.find("getTypeIdResolver"))
+                .filter(resolver -> resolver.value().getClass().getSimpleName().equals("TypeNameIdResolver"))
+                .map(resolver -> resolver.find("typeFromId", null, id).isPresent())
+                .orElse(true);
     }
 
     private boolean isConstant(Object stored, Declared type) {
@@ -172,23 +230,28 @@ final class JacksonStructure {
                             .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
                             .map(JacksonObject::toString)
                             .orElse(subtype.getSimpleName());
-                    subtypes.put("(" + property + id + ")", new Declared(mapper.get("constructType", subtype), true));
+                    if (isReadableSubtype(base, id)) {subtypes.put("(" + property + id + ")", new Declared(mapper.get("constructType", subtype), true));}
                 });
         return subtypes;
     }
 
     private Map<String, Declared> propertiesOf(Declared type, boolean isReading) {
         Map<String, Declared> properties = new HashMap<>();
-        for (JacksonObject property : config.get("introspect", type.javaType).list("findProperties")) {
+        JacksonObject bean = config.get("introspect", type.javaType);
+        for (JacksonObject property : bean.list("findProperties")) {
             if (property.is("couldDeserialize")) {
                 Declared declared = declared(property.get("getPrimaryType"));
-                properties.put(property.get("getName").toString(), declared);
+                String name = property.get("getName").toString();
+                // The properties of an unwrapped value are stored in its holder, possibly with a prefix or suffix.
+                properties.put(config.get("getAnnotationIntrospector").find("findUnwrappingNameTransformer", property.get("getPrimaryMember"))
+                        .map(names -> "(" + name + " unwrapped as " + names.get("transform", "*") + ")").orElse(name), declared);
                 if (isReading) {
-                    config.get("getAnnotationIntrospector")
-                            .list("findPropertyAliases", property.get("getPrimaryMember"))
-                            .forEach(alias -> properties.putIfAbsent(alias.toString(), declared));
+                    aliasesOf(property).forEach(alias -> properties.putIfAbsent(alias, declared));
                 }
             }
+        }
+        if (type.raw().isRecord()) { // Its constructor has a parameter even for an ignored component.
+            bean.list("getIgnoredPropertyNames").forEach(name -> properties.remove(name.toString()));
         }
         ignoredNamesOf(type).forEach(properties::remove);
         return properties;

@@ -1,5 +1,7 @@
 package org.uitto.testkit.internal.released;
 
+import org.uitto.kryo.internal.schema.FieldMatching;
+import java.util.Objects;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -26,15 +28,15 @@ import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
  * Describes classes as lines of text, and compares such lines with the present classes. The line of a Kryo class is {@code kryo
- * NAME(FIELDS) SCHEMA}. Only the hexadecimal schema is compared; the fields are for reviewers.
+ * NAME(FIELDS) SCHEMA}. The hexadecimal schema and the {@link FieldClasses} after it are compared; the fields are for reviewers.
  */
 public final class ReleasedSchemas {
-    private static final Pattern KRYO_LINE = Pattern.compile("kryo ([^\\s(]+)\\(.*\\) (\\p{XDigit}+)");
+    private static final Pattern KRYO_LINE = Pattern.compile("kryo ([^\\s(]+)\\(.*\\) (\\p{XDigit}+)((?:,\\S+)?)");
 
     private final KryoCodec codec;
     private final JacksonSchemas jackson;
 
-    private record KryoLine(int number, String name, ClassSchema schema) {}
+    private record KryoLine(int number, String name, ClassSchema schema, String fieldClasses) {}
 
     public ReleasedSchemas(ClassicActorSystemProvider system) {
         this.codec = KryoCodec.get(system);
@@ -68,7 +70,7 @@ public final class ReleasedSchemas {
 
     private static String contentOf(String line) {
         Matcher kryo = KRYO_LINE.matcher(line);
-        return kryo.matches() ? kryo.group(2) : line;
+        return kryo.matches() ? kryo.group(2) + kryo.group(3) : line;
     }
 
     private Optional<ClassSchema> schemaOf(Class<?> type) {
@@ -85,7 +87,11 @@ public final class ReleasedSchemas {
         schema.write(output);
         return "kryo " + KryoCodec.firstNameOf(type) + "(" + String.join(", ", parts)
                 + (schema.version() == 1 ? "" : "; version " + schema.version()) + ") "
-                + HexFormat.of().formatHex(output.toBytes());
+                + HexFormat.of().formatHex(output.toBytes()) + fieldClassesOf(type).describe();
+    }
+
+    private FieldClasses fieldClassesOf(Class<?> type) {
+        return new FieldClasses(type, each -> schemaOf(each).isPresent());
     }
 
     /** Returns all incompatibilities of the present classes with {@code lines}, which are given by their numbers. */
@@ -100,7 +106,7 @@ public final class ReleasedSchemas {
                     ofKryo.add(new KryoLine(
                             number,
                             kryo.group(1),
-                            ClassSchema.read(new Input(HexFormat.of().parseHex(kryo.group(2))))));
+                            ClassSchema.read(new Input(HexFormat.of().parseHex(kryo.group(2)))), kryo.group(3)));
                 } else if (other.matches()) {
                     jackson.problemOf(other).ifPresent(text -> problems.add("Line " + number + ": " + text));
                 }
@@ -118,9 +124,27 @@ public final class ReleasedSchemas {
         }
         for (KryoLine line : ofKryo) {
             ClassSchema own = codec.describe(line.schema.id());
-            if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
+            if (own != null) {
+ narrowedFields(line, own).forEach(text -> problems.add("Line " + line.number + ": " + text));
+}
+if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
                 problems.add("Line " + line.number + ": " + line.name + " was released with version "
                         + line.schema.version() + ". Keep its @SchemaVersion, with at least that value.");
+            }
+        }
+        return problems;
+    }
+
+    /** Returns the changes of types that the comparison of the schemas does not find. */
+    private List<String> narrowedFields(KryoLine line, ClassSchema own) {
+        FieldClasses classes = fieldClassesOf(Objects.requireNonNull(codec.registrations().byId(own.id())).type());
+        List<String> reported = codec.incompatibilities(List.of(line.schema)).stream().map(Incompatibility::part).toList();
+        FieldMatching matching = new FieldMatching(own, line.schema);
+        List<String> problems = new ArrayList<>();
+        for (int i = 0; i < line.schema.parts().size(); i++) {
+            String field = matching.target(i) == FieldMatching.NONE ? null : own.parts().get(matching.target(i)).name();
+            if (field != null && !reported.contains(field)) {
+                problems.addAll(classes.problemsOf(line.fieldClasses, line.schema.parts().get(i).name(), field));
             }
         }
         return problems;

@@ -1,0 +1,86 @@
+package org.uitto.testkit.internal.released;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ClassPathIndex;
+import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.schema.FieldConversion;
+
+/**
+ * Records the classes that fields may hold, as {@code ,items=java.util.List,items[1/1]=com.example.Item}. A Kryo schema tells neither
+ * interfaces apart, nor the implementations of a collection.
+ *
+ * @param hasSchema whether a class has a schema, whose id identifies it better than its name
+ */
+record FieldClasses(Class<?> owner, Predicate<Class<?>> hasSchema) {
+    String describe() {
+        StringBuilder text = new StringBuilder();
+        declarations().forEach((place, type) -> valueClassesOf(type).map(Class::getName).sorted()
+                .forEach(name -> text.append(',').append(place).append('=').append(name)));
+        return text.toString();
+    }
+
+    /** Returns why {@code field} cannot hold what the field {@code stored} of {@code description} could. */
+    List<String> problemsOf(String description, String stored, String field) {
+        Map<String, Class<?>> declarations = declarations();
+        List<String> problems = new ArrayList<>();
+        for (String entry : description.split(",", 0)) {
+            String[] sides = entry.split("=", 2);
+            boolean isOfField = sides.length == 2 && (sides[0].equals(stored) || sides[0].startsWith(stored + "["));
+            Class<?> present = isOfField ? declarations.get(field + sides[0].substring(stored.length())) : null;
+            if (present != null) {
+                load(sides[1]).filter(old -> !holds(present, old)).ifPresent(old -> problems.add("The component " + field + " of "
+                        + owner.getName() + " may have stored a " + old.getTypeName() + ", which is no " + present.getTypeName()
+                        + ". Restore its type, and add a component with a new name instead."));
+            }
+        }
+        return problems;
+    }
+
+    private boolean holds(Class<?> present, Class<?> old) {
+        return present.isAssignableFrom(old) || FieldConversion.widens(old, present) || (hasSchema.test(present) && hasSchema.test(old));
+    }
+
+    private static Stream<Class<?>> valueClassesOf(Class<?> type) {
+        return type.isSealed() && !ClassPathIndex.isLibraryClass(type)
+                ? Stream.concat(Stream.of(type), StoredClasses.subtypesOf(type).stream()).filter(StoredClasses::isConcrete)
+                : Stream.of(type);
+    }
+
+    private Map<String, Class<?>> declarations() {
+        Map<String, Class<?>> found = new TreeMap<>();
+        for (FieldModel field : ClassModel.of(owner).serializedFields()) {
+            if (!owner.isEnum() && !field.type().isPrimitive() && field.type() != String.class) {
+                add(field.name(), field.declaredType(), found);
+            }
+        }
+        return found;
+    }
+
+    private static void add(String place, DeclaredType type, Map<String, Class<?>> found) {
+        if (!RecipientRef.class.isAssignableFrom(type.raw())) {
+            found.put(place, type.raw());
+            List<DeclaredType> arguments = type.arguments();
+            for (int i = 0; i < arguments.size(); i++) {
+                add(place + "[" + (i + 1) + "/" + arguments.size() + "]", arguments.get(i), found);
+            }
+        }
+    }
+
+    /** A class that is missing has been renamed, or its own line reports it. */
+    private Optional<Class<?>> load(String name) {
+        try {
+            return Optional.of(Class.forName(name, false, owner.getClassLoader()));
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        }
+    }
+}

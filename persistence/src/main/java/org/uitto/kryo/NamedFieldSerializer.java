@@ -1,7 +1,5 @@
 package org.uitto.kryo;
 
-import org.slf4j.LoggerFactory;
-import java.util.HashSet;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
@@ -13,11 +11,13 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.objenesis.ObjenesisStd;
+import org.slf4j.LoggerFactory;
 import org.uitto.kryo.internal.CollectionContents;
 import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.schema.ClassSchema;
@@ -50,7 +50,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
     private final @Nullable T module;
 
     private final Set<Field> reportedFields = new HashSet<>();
-private boolean isSingletonResolved;
+    private boolean isSingletonResolved;
     private @Nullable T singleton;
 
     NamedFieldSerializer(Class<T> type, UittoKryo kryo) {
@@ -191,10 +191,15 @@ private boolean isSingletonResolved;
         CollectionContents contents = assigned == null ? null : CollectionContents.of(assigned);
         if (contents == null || contents.items().iterator().hasNext()) {
             field.set(object, RecordField.absent(field.getType()));
-if (assigned != null && !assigned.equals(field.get(object)) && reportedFields.add(field)) {
- LoggerFactory.getLogger(NamedFieldSerializer.class).warn("Older data lacks the field {} of {}, which is therefore read as {}."
- + " Uitto 0.5 kept the result of its initializer; see docs/operate/upgrade.md if you rely on that.", field.getName(), field.getDeclaringClass().getName(), field.get(object));
-}
+            if (assigned != null && !assigned.equals(field.get(object)) && reportedFields.add(field)) {
+                LoggerFactory.getLogger(NamedFieldSerializer.class)
+                        .warn(
+                                "Older data lacks the field {} of {}, which is therefore read as {}."
+                                        + " Uitto 0.5 kept the result of its initializer; see docs/operate/upgrade.md if you rely on that.",
+                                field.getName(),
+                                field.getDeclaringClass().getName(),
+                                field.get(object));
+            }
         }
     }
 

@@ -60,9 +60,10 @@ final class ReadPlanCache {
         }
         if (isOtherVersion) {
             context.reportOtherVersion(type);
-            }
-if (latestSchema != own) {
-requireMigration(); }
+        }
+        if (latestSchema != own) {
+            requireMigration();
+        }
         latest.requireReadable();
         return latest;
     }

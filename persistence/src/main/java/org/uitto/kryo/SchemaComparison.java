@@ -108,7 +108,8 @@ final class SchemaComparison {
         if (own.form() == ClassSchema.Form.CONSTANT) {
             compareConstants(type, written);
         } else if (written.parts().stream().anyMatch(part -> !part.formerNames().isEmpty())) {
-            versionsOf(written).forEach(older -> found.addAll(FieldMatching.lostRenames(type.getName(), own, written, older)));
+            versionsOf(written)
+                    .forEach(older -> found.addAll(FieldMatching.lostRenames(type.getName(), own, written, older)));
         }
     }
 

@@ -1,18 +1,18 @@
 package org.uitto.kryo;
 
-import org.uitto.kryo.internal.DeclaredType;
-import java.lang.reflect.Field;
-import java.util.Arrays;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.FieldConversion;
@@ -45,7 +45,8 @@ final class SchemaFieldMapping {
     private record Step(
             int target,
             @Nullable FieldConversion conversion,
-            @Nullable Omission omission, @Nullable DeclaredType checked) {}
+            @Nullable Omission omission,
+            @Nullable DeclaredType checked) {}
 
     private final Class<?> type;
     private final ClassSchema own;
@@ -127,7 +128,8 @@ final class SchemaFieldMapping {
         Step step = steps.get(i);
         return step.conversion != null
                 && step.conversion.fit() == FieldConversion.Fit.ALL
-                && !step.conversion.isNumeric() && step.checked == null
+                && !step.conversion.isNumeric()
+                && step.checked == null
                 && stored.kind() == own.parts().get(step.target).kind();
     }
 
@@ -197,16 +199,19 @@ final class SchemaFieldMapping {
 
     private void addConversion(FieldSchema stored, int target) {
         FieldSchema local = own.parts().get(target);
-        FieldConversion conversion = FieldConversion.of(stored, local, fieldOf(local).getType(), table);
+        FieldConversion conversion =
+                FieldConversion.of(stored, local, fieldOf(local).getType(), table);
         DeclaredType declared = DeclaredType.of(fieldOf(local).getGenericType());
-boolean checksElements = !declared.arguments().isEmpty() && !Arrays.equals(stored.declaredIds().toArray(), local.declaredIds().toArray());
-steps.add(new Step(target,
+        boolean checksElements = !declared.arguments().isEmpty()
+                && !Arrays.equals(
+                        stored.declaredIds().toArray(), local.declaredIds().toArray());
+        steps.add(new Step(
+                target,
                 conversion,
                 new Omission(
-                        own.id(),
-                        local.name(),
-                        "a value that does not fit " + local.name() + " of " + type.getName()), checksElements ? declared : null));
-String remedy = " Restore its type, and add a component with a new name instead.";
+                        own.id(), local.name(), "a value that does not fit " + local.name() + " of " + type.getName()),
+                checksElements ? declared : null));
+        String remedy = " Restore its type, and add a component with a new name instead.";
         if (conversion.fit() == FieldConversion.Fit.NONE) {
             add(Kind.UNREADABLE, local.name(), retypedMessage(stored, local) + remedy);
         } else if (conversion.fit() == FieldConversion.Fit.SOME) {

@@ -1,6 +1,5 @@
 package org.uitto.kryo;
 
-import org.uitto.kryo.internal.schema.ClassVersions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,6 +20,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.ClassVersions;
 
 /**
  * Each edit of a class is read exactly or refused, in both directions, and the comparison of the schemas predicts which. Another class
@@ -314,28 +314,30 @@ final class ClassEditsTest {
         assertEquals("UNKNOWN_CLASS, UNKNOWN_CLASS", compare(Price.class, stored.subList(1, 3)));
     }
 
-record Anything(Map<String, List<Object>> all) {}
+    record Anything(Map<String, List<Object>> all) {}
 
-record Texts(Map<String, List<String>> all) {}
+    record Texts(Map<String, List<String>> all) {}
 
-@Test
-void refusesAnElementThatDoesNotFit() throws Exception {
- assertBothWays(new Anything(Map.of("a", List.of("b"))), new Texts(Map.of("a", List.of("b"))));
- assertRefused(new Anything(Map.of("a", List.of("b", 1))), Texts.class, "does not fit");
-}
+    @Test
+    void refusesAnElementThatDoesNotFit() throws Exception {
+        assertBothWays(new Anything(Map.of("a", List.of("b"))), new Texts(Map.of("a", List.of("b"))));
+        assertRefused(new Anything(Map.of("a", List.of("b", 1))), Texts.class, "does not fit");
+    }
 
-record RenamedOtherwise(@Formerly("price") long amount) {}
+    record RenamedOtherwise(@Formerly("price") long amount) {}
 
-@Test
-void aReplicaRemembersAFormerNameThatWasReused() throws Exception {
- read(new Price(5), Reused.class);
- ClassSchema oldest = codec(Price.class).describe(ID);
+    @Test
+    void aReplicaRemembersAFormerNameThatWasReused() throws Exception {
+        read(new Price(5), Reused.class);
+        ClassSchema oldest = codec(Price.class).describe(ID);
 
- for (Class<?> reader : List.of(Unannotated.class, RenamedAgain.class, RenamedOtherwise.class, Price.class)) {
-  ClassVersions versions = codec(reader, Phase.class).schemas().versions();
-  versions.restore(codec(Reused.class).schemas().versions().toBytes());
+        for (Class<?> reader : List.of(Unannotated.class, RenamedAgain.class, RenamedOtherwise.class, Price.class)) {
+            ClassVersions versions = codec(reader, Phase.class).schemas().versions();
+            versions.restore(codec(Reused.class).schemas().versions().toBytes());
 
-  assertEquals(reader == Unannotated.class ? Optional.of(true) : Optional.empty(), versions.missingMigration(id -> oldest).map(text -> text.contains("Keep net with @Formerly")));
- }
-}
+            assertEquals(
+                    reader == Unannotated.class ? Optional.of(true) : Optional.empty(),
+                    versions.missingMigration(id -> oldest).map(text -> text.contains("Keep net with @Formerly")));
+        }
+    }
 }

@@ -132,11 +132,16 @@ public final class DeclaredType {
             return value == null;
         }
         // The arguments of a multimap, or of an application's collection, need not be the types of its items.
-        boolean declaresItems = !arguments.isEmpty() && ClassPathIndex.isLibraryClass(raw) && !raw.getName().endsWith("Multimap");
+        boolean declaresItems = !arguments.isEmpty()
+                && ClassPathIndex.isLibraryClass(raw)
+                && !raw.getName().endsWith("Multimap");
         CollectionContents contents = declaresItems ? CollectionContents.of(value) : null;
-        return contents == null || contents.toList().stream().allMatch(item -> contents.isMap()
-                ? argument(0, 2).isInstance(contents.keyOf(item)) && argument(1, 2).isInstance(((Map.Entry<?, ?>) item).getValue())
-                : argument(0, 1).isInstance(item));
+        return contents == null
+                || contents.toList().stream()
+                        .allMatch(item -> contents.isMap()
+                                ? argument(0, 2).isInstance(contents.keyOf(item))
+                                        && argument(1, 2).isInstance(((Map.Entry<?, ?>) item).getValue())
+                                : argument(0, 1).isInstance(item));
     }
 
     /** Returns its class and those of its arguments, at any depth. */

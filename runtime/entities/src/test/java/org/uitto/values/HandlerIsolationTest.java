@@ -1,17 +1,13 @@
 package org.uitto.values;
 
-import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.kryo.KryoCodec;
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import java.util.TreeSet;
-import java.util.Set;
-import java.io.Serializable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.google.common.collect.ImmutableList;
 import com.typesafe.config.ConfigFactory;
+import java.io.Serializable;
 import java.sql.SQLException;
 import java.time.Month;
 import java.util.ArrayList;
@@ -23,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,11 +33,13 @@ import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.values.AwkwardValues.Cached;
@@ -48,11 +48,14 @@ import org.uitto.values.AwkwardValues.Full;
 /** Handlers whose states, commands and replies have awkward classes. */
 @SuppressWarnings({"ArrayRecordComponent", "unchecked", "rawtypes"})
 class HandlerIsolationTest {
-    private static final ActorSystem<Void> SYSTEM =
-            ActorSystem.create(Behaviors.empty(), "isolation", ConfigFactory.parseString("""
+    private static final ActorSystem<Void> SYSTEM = ActorSystem.create(
+            Behaviors.empty(),
+            "isolation",
+            ConfigFactory.parseString("""
             uitto.kryo.registrations { "%s" = 9000 }
             uitto.kryo.skip-round-trip-check = ["%s.view"]
-            """.formatted(Visited.class.getName(), Listed.class.getName())).withFallback(ConfigFactory.defaultReference()));
+            """.formatted(Visited.class.getName(), Listed.class.getName()))
+                    .withFallback(ConfigFactory.defaultReference()));
 
     @AfterAll
     static void stop() {
@@ -65,26 +68,32 @@ class HandlerIsolationTest {
         return runner(MutableStateCopier.ofEntities(KryoCodec.get(SYSTEM)), empty, onCommand, onEvent);
     }
 
-    private static <S, C> HandlerRunner<C, String, S> runner(MutableStateCopier copier, Supplier<S> empty, BiConsumer<S, C> onCommand, Consumer<S> onEvent) {
-        return HandlerRunner.ofEntity(new ReplicatedBehavior<C, String, S>() {
-            @Override
-            protected S emptyState() {
-                return empty.get();
-            }
+    private static <S, C> HandlerRunner<C, String, S> runner(
+            MutableStateCopier copier, Supplier<S> empty, BiConsumer<S, C> onCommand, Consumer<S> onEvent) {
+        return HandlerRunner.ofEntity(
+                new ReplicatedBehavior<C, String, S>() {
+                    @Override
+                    protected S emptyState() {
+                        return empty.get();
+                    }
 
-            @Override
-            protected CommandHandler<C, String, S> commandHandler() {
-                return (state, command) -> {
-                    onCommand.accept(state, command);
-                    return Effect().persist("event");
-                };
-            }
+                    @Override
+                    protected CommandHandler<C, String, S> commandHandler() {
+                        return (state, command) -> {
+                            onCommand.accept(state, command);
+                            return Effect().persist("event");
+                        };
+                    }
 
-            @Override
-            protected EventHandler<S, String> eventHandler() {
-                return (state, event) -> {
-                    onEvent.accept(state);
-                    return state; }; } }, copier);
+                    @Override
+                    protected EventHandler<S, String> eventHandler() {
+                        return (state, event) -> {
+                            onEvent.accept(state);
+                            return state;
+                        };
+                    }
+                },
+                copier);
     }
 
     private static <S, C> Decision<?, S> handle(HandlerRunner<C, String, S> runner, S state, C command) {
@@ -142,7 +151,7 @@ class HandlerIsolationTest {
                 map -> Collections.unmodifiableSet(map.keySet()),
                 map -> map.put("anna", 1));
         assertRejected(TreeMap<String, Integer>::new, map -> map.headMap("m"), map -> map.put("anna", 1));
-assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna", 1));
+        assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna", 1));
     }
 
     @Test
@@ -157,8 +166,13 @@ assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna"
 
     @Test
     void aViewOfAnEqualCollectionIsIndependent() {
-        Party<EnumSet<Month>> months = afterThreeEvents(() -> new Party<>(EnumSet.of(Month.MAY), set -> Collections.unmodifiableSet(set.clone())), state -> state.guests.add(Month.JUNE));
-        Party<Map<String, Integer>> names = afterThreeEvents(() -> new Party<Map<String, Integer>>(new HashMap<>(), map -> Collections.unmodifiableSet(new HashMap<>(map).keySet())), state -> state.guests.put("anna", 1));
+        Party<EnumSet<Month>> months = afterThreeEvents(
+                () -> new Party<>(EnumSet.of(Month.MAY), set -> Collections.unmodifiableSet(set.clone())),
+                state -> state.guests.add(Month.JUNE));
+        Party<Map<String, Integer>> names = afterThreeEvents(
+                () -> new Party<Map<String, Integer>>(
+                        new HashMap<>(), map -> Collections.unmodifiableSet(new HashMap<>(map).keySet())),
+                state -> state.guests.put("anna", 1));
 
         assertEquals("[MAY, JUNE] [MAY]", months.guests + " " + months.view);
         assertEquals("{anna=1} []", names.guests + " " + names.view);
@@ -166,16 +180,24 @@ assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna"
 
     @Test
     void aViewedCollectionIsRecognizedIfItWasReadAsAnotherClass() {
-        HandlerRunner<String, String, Party<Set<String>>> runner = runner(() -> new Party<Set<String>>(new TreeSet<>(), Collections::unmodifiableSet), (state, command) -> {}, state -> state.guests.add("anna"));
+        HandlerRunner<String, String, Party<Set<String>>> runner = runner(
+                () -> new Party<Set<String>>(new TreeSet<>(), Collections::unmodifiableSet),
+                (state, command) -> {},
+                state -> state.guests.add("anna"));
 
-        assertThrows(IllegalStateException.class, () -> handle(runner, new Party<Set<String>>(new HashSet<>(), HashSet::new), "join"));
+        assertThrows(
+                IllegalStateException.class,
+                () -> handle(runner, new Party<Set<String>>(new HashSet<>(), HashSet::new), "join"));
     }
 
     private record Listed(List<Integer> guests, List<Integer> view) {}
 
     @Test
     void aViewThatARestartWouldForgetIsRejectedAtOnce() {
-        HandlerRunner<String, String, List<Object>> runner = runner(ArrayList::new, (state, command) -> {}, state -> state.add(new Party<>(new HashSet<String>(), Collections::unmodifiableSet)));
+        HandlerRunner<String, String, List<Object>> runner = runner(
+                ArrayList::new,
+                (state, command) -> {},
+                state -> state.add(new Party<>(new HashSet<String>(), Collections::unmodifiableSet)));
 
         for (int i = 0; i < 20; i++) {
             List<Object> state = i < 10 ? runner.emptyState() : runner.own(runner.newLife());
@@ -198,7 +220,10 @@ assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna"
 
     @Test
     void aViewThatARecordsConstructorCreatesShowsEveryChange() {
-        assertEquals(List.of(1, 1, 1), afterThreeEvents(() -> new Rewrapped(new ArrayList<>(), List.of()), state -> state.guests.add(1)).view());
+        assertEquals(
+                List.of(1, 1, 1),
+                afterThreeEvents(() -> new Rewrapped(new ArrayList<>(), List.of()), state -> state.guests.add(1))
+                        .view());
     }
 
     static final class Visited {
@@ -208,10 +233,13 @@ assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna"
 
     @Test
     void aCommandHandlerMayNotChangeWhatOnlyJacksonWouldSkip() {
-        for (MutableStateCopier copier : List.of(MutableStateCopier.sampling(SYSTEM), MutableStateCopier.ofEntities(KryoCodec.get(SYSTEM)))) {
-            HandlerRunner<String, String, Visited> runner = runner(copier, Visited::new, (state, command) -> state.count++, state -> {});
+        for (MutableStateCopier copier :
+                List.of(MutableStateCopier.sampling(SYSTEM), MutableStateCopier.ofEntities(KryoCodec.get(SYSTEM)))) {
+            HandlerRunner<String, String, Visited> runner =
+                    runner(copier, Visited::new, (state, command) -> state.count++, state -> {});
 
-            String message = "" + assertThrows(IllegalStateException.class, () -> handle(runner, new Visited(), "visit"));
+            String message =
+                    "" + assertThrows(IllegalStateException.class, () -> handle(runner, new Visited(), "visit"));
             assertTrue(message.contains("Visited.count"), message);
         }
     }
@@ -298,6 +326,8 @@ assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna"
         }
     }
 
+    private record InRawList(List all) {}
+
     private record Marked(Serializable payload) {}
 
     @Test
@@ -308,6 +338,10 @@ assertRejected(TreeMap<String, Integer>::new, Map::values, map -> map.put("anna"
         }
 
         assertHeld(envelope, Envelope::ref);
+        assertHeld(Map.entry("key", envelope), command -> command.getValue().ref());
+        assertHeld(
+                new InRawList(new ArrayList<>(List.of(envelope)).subList(0, 1)),
+                command -> ((Envelope) command.all.get(0)).ref());
         assertHeld(new Marked(envelope), command -> ((Envelope) command.payload).ref());
     }
 

@@ -1,20 +1,17 @@
 package org.uitto.testkit;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.annotation.JsonTypeName;
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import org.jspecify.annotations.Nullable;
-import java.util.Queue;
-import java.util.SortedMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -27,7 +24,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +34,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.kryo.Formerly;
@@ -306,43 +306,81 @@ class ReleasedSchemasTest {
                 List.of(read.customer, read.tip, read.items, read.paid, read.isAdded));
     }
 
-record Shelf(Map<String, Long> counts, List<String> tags, Collection<Long> ids) {}
+    record Shelf(Map<String, Long> counts, List<String> tags, Collection<? extends Integer> ids, Integer size) {}
 
-record NarrowShelf(SortedMap<String, Long> counts, @Formerly("tags") List<Payment> paid, Queue<Long> ids) {}
+    record NarrowShelf(
+            SortedMap<String, Long> counts,
+            @Formerly("tags") List<Payment> paid,
+            Queue<? extends Long> ids,
+            Long size) {}
 
-record WideShelf(Object counts, Collection<CharSequence> tags, Iterable<? extends Number> ids) {}
+    record WideShelf(Object counts, Collection<CharSequence> tags, Iterable<? extends Number> ids, Long size) {}
 
-@Test
-void findsTheChangesOfTypesThatNoSchemaShows() throws IOException {
- release(withIds(Shelf.class));
+    @Test
+    void findsTheChangesOfTypesThatNoSchemaShows() throws IOException {
+        release(withIds(Shelf.class));
 
- assertRefused(withIds(NarrowShelf.class), "is no java.util.SortedMap", "The component paid", "is no java.util.Queue");
- release(withIds(WideShelf.class));
-}
+        assertRefused(
+                withIds(NarrowShelf.class),
+                "is no java.util.SortedMap",
+                "The component paid",
+                "is no java.util.Queue",
+                "is no java.lang.Long");
+        release(withIds(WideShelf.class));
+    }
 
-@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
-interface Unlisted {}
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+    interface Unlisted {}
 
-@JsonTypeName("card")
-record UnlistedCard(String number) implements Unlisted {}
+    @JsonTypeName("card")
+    record UnlistedCard(String number) implements Unlisted {}
 
-enum ReusedSize { SMALL, LARGE, @JsonAlias("LARGE") MEDIUM }
+    enum ReusedSize {
+        SMALL,
+        LARGE,
+        @JsonAlias("LARGE")
+        MEDIUM
+    }
 
-static final class Box { @Nullable Item item; }
+    static final class Box {
+        @Nullable
+        Item item;
+    }
 
-static final class FlatBox { @JsonUnwrapped @Nullable Item item; }
+    static final class FlatBox {
+        @JsonUnwrapped
+        @Nullable
+        Item item;
+    }
 
-record Offer(long price, Size size, int stock, List<Offer> parts, Payment paid, Box box) implements Cbor {}
+    record Offer(long price, Size size, int stock, List<Offer> parts, Payment paid, Box box) implements Cbor {}
 
-record BadOffer(@JsonAlias("price") long net, long price, ReusedSize size, @JsonIgnore int stock, List<Item> parts, Unlisted paid, FlatBox box, @JsonProperty(required = true) int tax) implements Cbor {}
+    record BadOffer(
+            @JsonAlias("price") long net,
+            long price,
+            ReusedSize size,
+            @JsonIgnore int stock,
+            List<Item> parts,
+            Unlisted paid,
+            FlatBox box,
+            @JsonProperty(required = true) int tax)
+            implements Cbor {}
 
-@Test
-void findsTheAnnotationsWithWhichJacksonMisreadsOldData() throws IOException {
- release(check("", Offer.class));
- edit("$Offer#", "$BadOffer#");
+    @Test
+    void findsTheAnnotationsWithWhichJacksonMisreadsOldData() throws IOException {
+        release(check("", Offer.class));
+        edit("$Offer#", "$BadOffer#");
 
- assertRefused(check("", BadOffer.class), "price needs another name", "size.LARGE needs another name", "stock no longer exists", "parts[] is now", "paid(type=card) no longer exists", "box.item no longer exists", "tax is required");
- Files.delete(file());
- release(check("", BadOffer.class));
-}
+        assertRefused(
+                check("", BadOffer.class),
+                "price needs another name",
+                "size.LARGE needs another name",
+                "stock no longer exists",
+                "parts[] is now",
+                "paid(type=card) no longer exists",
+                "box.item no longer exists",
+                "tax is required");
+        Files.delete(file());
+        release(check("", BadOffer.class));
+    }
 }

@@ -216,17 +216,26 @@ public final class ClassVersions {
 
     /** Describes the migration that a value with these schemas needs, if the classes of this node no longer have it. */
     public Optional<String> missingMigration(IntFunction<@Nullable ClassSchema> writtenAs) {
-        return missingMigration(readings, writtenAs).or(() -> readings.stream().flatMap(known -> lostRename(known.reader(), writtenAs).stream()).findFirst());
+        return missingMigration(readings, writtenAs)
+                .or(() -> readings.stream()
+                        .flatMap(known -> lostRename(known.reader(), writtenAs).stream())
+                        .findFirst());
     }
 
     /** Describes a former name that {@code earlier} has declared, and without which another field would get a stored value. */
     private Optional<String> lostRename(ClassSchema earlier, IntFunction<@Nullable ClassSchema> writtenAs) {
         ClassSchema own = registry.local(earlier.id());
         ClassSchema written = writtenAs.apply(earlier.id());
-        if (own == null || written == null || own.equals(written) || own.equals(earlier) || earlier.parts().stream().allMatch(part -> part.formerNames().isEmpty())) {
+        if (own == null
+                || written == null
+                || own.equals(written)
+                || own.equals(earlier)
+                || earlier.parts().stream().allMatch(part -> part.formerNames().isEmpty())) {
             return Optional.empty();
         }
-        return FieldMatching.lostRenames(registry.nameOf(own.id()), own, earlier, written).stream().map(Incompatibility::text).findFirst();
+        return FieldMatching.lostRenames(registry.nameOf(own.id()), own, earlier, written).stream()
+                .map(Incompatibility::text)
+                .findFirst();
     }
 
     /** Returns whether a readable value with these schemas has a field that a restored migration may need. */

@@ -100,35 +100,41 @@ public final class FieldMatching {
         return List.copyOf(ambiguous);
     }
 
-        /** Finds the values of {@code older} that would go to a field that reuses their name, because only {@code renaming} has the annotation. */
-    public static List<Incompatibility> lostRenames(String className, ClassSchema own, ClassSchema renaming, ClassSchema older) {
+    /** Finds the values of {@code older} that would go to a field that reuses their name, because only {@code renaming} has the annotation. */
+    public static List<Incompatibility> lostRenames(
+            String className, ClassSchema own, ClassSchema renaming, ClassSchema older) {
         List<Incompatibility> found = new ArrayList<>();
-FieldMatching direct = new FieldMatching(own, older);
+        FieldMatching direct = new FieldMatching(own, older);
         FieldMatching first = new FieldMatching(renaming, older);
         FieldMatching second = new FieldMatching(own, renaming);
         for (int i = 0; i < older.parts().size(); i++) {
             int between = first.target(i);
             if (between != NONE
                     && direct.target(i) != NONE
-                    && own.parts().get(direct.target(i)).name().equals(older.parts().get(i).name())
-&& direct.target(i) != second.target(between)) {
+                    && own.parts()
+                            .get(direct.target(i))
+                            .name()
+                            .equals(older.parts().get(i).name())
+                    && direct.target(i) != second.target(between)) {
                 String name = older.parts().get(i).name();
                 String renamed = renaming.parts().stream()
                         .filter(part -> part.formerNames().contains(name))
                         .map(FieldSchema::name)
                         .findFirst()
                         .orElse(renaming.parts().get(between).name());
-                found.add(new Incompatibility(Incompatibility.Kind.UNREADABLE, older.id(),
+                found.add(new Incompatibility(
+                        Incompatibility.Kind.UNREADABLE,
+                        older.id(),
                         name,
                         "The component " + name + " of " + className + " was renamed to " + renamed
                                 + ", and another one has its name, which would get its values. Keep " + renamed
                                 + " with @Formerly(\"" + name + "\")."));
             }
         }
-    return found;
-}
+        return found;
+    }
 
-/** @param needsSameRename whether the two fields must also share a former name */
+    /** @param needsSameRename whether the two fields must also share a former name */
     private void pairNamesakes(boolean needsSameRename) {
         for (int i : own.free().toArray()) {
             FieldSchema field = own.field(i);

@@ -130,7 +130,7 @@ public final class HandlerRunner<Command, Event, State> {
             AppliedEvent<State> applied =
                     apply(current, toStored(event, current.sequenceNr() + 1, defaultPersistenceId), readBack);
             isolation.requireNoNewView(applied.state(), event);
-events.add(kept.apply(applied));
+            events.add(kept.apply(applied));
             if (updatesCaptured) {
                 eventsOfFirstLife.add(applied.readBack());
                 updatesCaptured = !applied.endsLife();

@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.behavior;
 
-import org.uitto.kryo.internal.FieldModel;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
@@ -81,7 +81,7 @@ public final class MutableStateCopier {
     private final long limit;
     private final @Nullable StoredValueCodec serialization;
     private final @Nullable ActorSystem<?> system;
-private final @Nullable KryoCodec kryo;
+    private final @Nullable KryoCodec kryo;
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
     private final Set<FieldLocation> sharedPlaces = new HashSet<>();
@@ -105,7 +105,7 @@ private final @Nullable KryoCodec kryo;
     private MutableStateCopier(long limit, @Nullable ActorSystem<?> system, @Nullable KryoCodec kryo) {
         this.limit = limit;
         this.system = system;
-this.kryo = kryo;
+        this.kryo = kryo;
         this.serialization = system == null ? null : new StoredValueCodec(system);
     }
 
@@ -229,7 +229,9 @@ this.kryo = kryo;
             viewSearchCounts.merge(event.getClass(), 1, Integer::sum);
         }
         for (ViewOfPart view : new DeepCopy(state, type, MAX_SAMPLE_SIZE).viewsOfParts()) {
-            if (!isUnchecked(view.holder()) && viewsOfEmptyState.stream().noneMatch(known -> known.holder().equals(view.holder()) && known.shows(view.viewed()))) {
+            if (!isUnchecked(view.holder())
+                    && viewsOfEmptyState.stream()
+                            .noneMatch(known -> known.holder().equals(view.holder()) && known.shows(view.viewed()))) {
                 viewSearchCounts.remove(event.getClass());
                 return Optional.of(view);
             }
@@ -247,7 +249,9 @@ this.kryo = kryo;
         if (kryo != null) {
             return kryo.isRegistered(value.getClass()) && kryo.bindings().delegateFor(value) == null;
         }
-        return system != null && KryoCodec.get(system).isRegistered(value.getClass()) && KryoCodec.get(system).bindings().boundTo(value.getClass()) == null;
+        return system != null
+                && KryoCodec.get(system).isRegistered(value.getClass())
+                && KryoCodec.get(system).bindings().boundTo(value.getClass()) == null;
     }
 
     /** Returns the fields in which some state has held a view of one of its mutable collections. */

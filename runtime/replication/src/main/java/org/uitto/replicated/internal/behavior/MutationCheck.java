@@ -63,8 +63,10 @@ final class MutationCheck<Event, State> {
                 Object value = field.read(live);
                 boolean isEmpty = (value instanceof Collection<?> collection && collection.isEmpty())
                         || (value instanceof Map<?, ?> map && map.isEmpty());
-                return field.isSerialized() && !(isEmpty && field.read(replayed) == null)
-                        && (!field.isIgnoredByJackson() || (copier.isWrittenByKryo(state) && copier.isWrittenByKryo(live)));
+                return field.isSerialized()
+                        && !(isEmpty && field.read(replayed) == null)
+                        && (!field.isIgnoredByJackson()
+                                || (copier.isWrittenByKryo(state) && copier.isWrittenByKryo(live)));
             }
         };
     }

@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.behavior;
 
-import org.uitto.kryo.internal.RoundTripComparisonRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -8,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -99,13 +99,17 @@ final class StateIsolation<Event, State> {
         if (state == null || state == emptyState || event == null) {
             return;
         }
-        copier.newViewIn(state, declared.state(), event, owns(state) || scanned != null).ifPresent(view -> {
-            throw copier.refusal("The event handler of " + behavior.getClass().getName() + " stores a view of " + view.viewed()
-                    + " in the field " + view.holder() + " on " + event.getClass().getName()
-                    + ". A snapshot stores the two separately, so the view would miss later changes; nothing was persisted."
-                    + " Return the view from a method instead, or store a copy, as with Set.copyOf. If the collection never"
-                    + " changes, annotate the class with @Immutable, or list the field in " + RoundTripComparisonRules.SETTING + ".");
-        });
+        copier.newViewIn(state, declared.state(), event, owns(state) || scanned != null)
+                .ifPresent(view -> {
+                    throw copier.refusal("The event handler of "
+                            + behavior.getClass().getName() + " stores a view of " + view.viewed()
+                            + " in the field " + view.holder() + " on "
+                            + event.getClass().getName()
+                            + ". A snapshot stores the two separately, so the view would miss later changes; nothing was persisted."
+                            + " Return the view from a method instead, or store a copy, as with Set.copyOf. If the collection never"
+                            + " changes, annotate the class with @Immutable, or list the field in "
+                            + RoundTripComparisonRules.SETTING + ".");
+                });
     }
 
     State forCallback(State state) {

@@ -1,21 +1,15 @@
 package org.uitto.replicated.internal.codec;
 
-import org.uitto.kryo.internal.schema.ConstantNames;
-import org.uitto.kryo.internal.schema.FieldMatching;
-import org.uitto.kryo.internal.schema.FieldSchema;
-import org.uitto.kryo.internal.schema.ClassSchema;
-import java.util.stream.Collectors;
-import java.util.LinkedHashMap;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.lang.reflect.Field;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.remote.serialization.ThrowableNotSerializableException;
@@ -32,6 +26,10 @@ import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ExceptionBuilder;
 import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ValueBuilder;
+import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.ConstantNames;
+import org.uitto.kryo.internal.schema.FieldMatching;
+import org.uitto.kryo.internal.schema.FieldSchema;
 
 /**
  * Serializes an exception that has no serializer: its class name, its message, its causes, and the fields of the application's classes.
@@ -45,7 +43,7 @@ import org.uitto.kryo.internal.ValueBuilder;
 final class ExceptionCodec {
     private static final Logger LOG = LoggerFactory.getLogger(ExceptionCodec.class);
     private static final int MAX_DEPTH = 8;
-private static final String FORMERLY = "<";
+    private static final String FORMERLY = "<";
 
     private static final byte NULL = 0;
     private static final byte VALUE = 1;
@@ -114,9 +112,15 @@ private static final String FORMERLY = "<";
 
     private void writeFields(Output output, List<FieldModel> fields, Object owner, int depth)
             throws KryoSerializationException {
-        List<String> renames = fields.stream().flatMap(field -> formerNamesOf(field).stream().distinct().map(former -> field.name() + FORMERLY + former)).toList();
-output.writeVarInt(renames.size() + fields.size(), true);
-for (String rename : renames) { output.writeString(rename); output.writeVarInt(0, true); }
+        List<String> renames = fields.stream()
+                .flatMap(field ->
+                        formerNamesOf(field).stream().distinct().map(former -> field.name() + FORMERLY + former))
+                .toList();
+        output.writeVarInt(renames.size() + fields.size(), true);
+        for (String rename : renames) {
+            output.writeString(rename);
+            output.writeVarInt(0, true);
+        }
         for (FieldModel field : fields) {
             Output value = new Output(64, -1);
             writeValue(value, field.type(), field.read(owner), depth);
@@ -133,11 +137,12 @@ for (String rename : renames) { output.writeString(rename); output.writeVarInt(0
         } else if (declared.isEnum() && !isKnownEverywhere(declared)) {
             output.writeByte(CONSTANT);
             output.writeString(((Enum<?>) value).name());
-ConstantNames renamed = constantsOf(declared).renamed();
-if (!renamed.formerNames().isEmpty()) {
- renamed.addTo(new ClassSchema(0, ClassSchema.Form.CONSTANT, List.of(), List.of())).write(output);
-}
-} else if (declared.isRecord() && !isKnownEverywhere(declared) && depth < MAX_DEPTH) {
+            ConstantNames renamed = constantsOf(declared).renamed();
+            if (!renamed.formerNames().isEmpty()) {
+                renamed.addTo(new ClassSchema(0, ClassSchema.Form.CONSTANT, List.of(), List.of()))
+                        .write(output);
+            }
+        } else if (declared.isRecord() && !isKnownEverywhere(declared) && depth < MAX_DEPTH) {
             output.writeByte(RECORD);
             writeFields(output, ClassModel.of(declared).fields(), value, depth + 1);
         } else {
@@ -183,7 +188,8 @@ if (!renamed.formerNames().isEmpty()) {
         List<FieldModel> fields = fieldsOf(type);
         Throwable exception = ExceptionBuilder.create(type, message, cause, false);
         Map<FieldModel, Input> matched = match(fields, values);
-for (FieldModel field : fields) { Input value = matched.get(field);
+        for (FieldModel field : fields) {
+            Input value = matched.get(field);
             if (value != null) {
                 field.field().set(exception, readValue(value, field.type(), 0));
             }
@@ -193,12 +199,21 @@ for (FieldModel field : fields) { Input value = matched.get(field);
 
     /** Assigns the stored values to fields, by the present and former names of either version. */
     private Map<FieldModel, Input> match(List<FieldModel> fields, Map<String, Input> values) {
-        List<String> stored = values.keySet().stream().filter(name -> !name.contains(FORMERLY)).toList();
+        List<String> stored = values.keySet().stream()
+                .filter(name -> !name.contains(FORMERLY))
+                .toList();
         FieldMatching matching = new FieldMatching(
-            schemaOf(fields.stream().map(field -> named(field.name(), formerNamesOf(field)))),
-            schemaOf(stored.stream().map(name -> named(name, values.keySet().stream().filter(key -> key.startsWith(name + FORMERLY)).map(key -> key.substring(name.length() + 1)).toList()))));
+                schemaOf(fields.stream().map(field -> named(field.name(), formerNamesOf(field)))),
+                schemaOf(stored.stream()
+                        .map(name -> named(
+                                name,
+                                values.keySet().stream()
+                                        .filter(key -> key.startsWith(name + FORMERLY))
+                                        .map(key -> key.substring(name.length() + 1))
+                                        .toList()))));
         if (!matching.ambiguousNames().isEmpty()) {
-            throw new IllegalArgumentException("the names " + matching.ambiguousNames() + " have belonged to several fields");
+            throw new IllegalArgumentException(
+                    "the names " + matching.ambiguousNames() + " have belonged to several fields");
         }
         Map<FieldModel, Input> matched = new HashMap<>();
         for (int i = 0; i < stored.size(); i++) {
@@ -218,7 +233,8 @@ for (FieldModel field : fields) { Input value = matched.get(field);
     }
 
     private static ConstantNames constantsOf(Class<?> type) {
-        return new ConstantNames(ClassModel.of(type).constants().stream().collect(Collectors.toMap(FieldModel::name, ExceptionCodec::formerNamesOf)));
+        return new ConstantNames(ClassModel.of(type).constants().stream()
+                .collect(Collectors.toMap(FieldModel::name, ExceptionCodec::formerNamesOf)));
     }
 
     private static List<String> formerNamesOf(FieldModel field) {
@@ -244,19 +260,24 @@ for (FieldModel field : fields) { Input value = matched.get(field);
         byte kind = input.readByte();
         if (kind == CONSTANT) {
             String name = input.readString();
-            ConstantNames writer = input.position() < input.limit() ? ConstantNames.in(ClassSchema.read(input)) : new ConstantNames(Map.of());
-String own = constantsOf(declared).resolve(name, writer).orElse("");
-for (Object constant : declared.getEnumConstants()) { if (((Enum<?>) constant).name().equals(own)) {
-return constant;
+            ConstantNames writer = input.position() < input.limit()
+                    ? ConstantNames.in(ClassSchema.read(input))
+                    : new ConstantNames(Map.of());
+            String own = constantsOf(declared).resolve(name, writer).orElse("");
+            for (Object constant : declared.getEnumConstants()) {
+                if (((Enum<?>) constant).name().equals(own)) {
+                    return constant;
                 }
             }
             throw new IllegalArgumentException(declared.getName() + " has no constant " + name);
         } else if (kind == RECORD && depth < MAX_DEPTH) {
             List<FieldModel> fields = ClassModel.of(declared).fields();
-Map<FieldModel, Input> values = match(fields, readFields(input));
-List<@Nullable Object> arguments = new ArrayList<>();
-for (FieldModel field : fields) { arguments.add(readValue(Objects.requireNonNull(values.get(field)), field.type(), depth + 1)); }
-return ValueBuilder.canonicalConstructorOf(declared).newInstance(arguments.toArray());
+            Map<FieldModel, Input> values = match(fields, readFields(input));
+            List<@Nullable Object> arguments = new ArrayList<>();
+            for (FieldModel field : fields) {
+                arguments.add(readValue(Objects.requireNonNull(values.get(field)), field.type(), depth + 1));
+            }
+            return ValueBuilder.canonicalConstructorOf(declared).newInstance(arguments.toArray());
         }
         return kind == NULL
                 ? null

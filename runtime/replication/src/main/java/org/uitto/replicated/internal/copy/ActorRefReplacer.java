@@ -1,17 +1,18 @@
 package org.uitto.replicated.internal.copy;
 
-import org.uitto.kryo.KryoSerializable;
 import java.io.Serializable;
 import java.lang.reflect.Modifier;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.DeclaredType;
@@ -27,7 +28,10 @@ public final class ActorRefReplacer {
     private static final int MAX_DEPTH = 500;
 
     /** The types of libraries that an application's messages have. */
-    private static final Set<Class<?>> OPEN_TYPES = Set.of(Object.class, Record.class, Serializable.class, KryoSerializable.class, scala.Product.class);
+    private static final Set<Class<?>> OPEN_TYPES =
+            Set.of(Object.class, Record.class, Serializable.class, KryoSerializable.class, scala.Product.class);
+
+    private static final Class<?> PLAIN_ENTRY = Map.entry(0, 0).getClass();
 
     /** What the declaration of a field shows. */
     private enum Content {
@@ -77,19 +81,32 @@ public final class ActorRefReplacer {
         Object result = depth > MAX_DEPTH ? value : results.putIfAbsent(value, value);
         if (result == null) {
             result = replaceParts(value, isData(value) ? Content.OPEN_TYPE : Content.REFS, depth);
-results.put(value, result);
+            results.put(value, result);
         }
         return result;
     }
 
     /** Returns whether it is an object of the application, or a wrapper such as Scala's {@code Option}. */
     private static boolean isData(Object value) {
-        return value instanceof Record || value instanceof KryoSerializable || value.getClass().getTypeParameters().length > 0 || !ClassPathIndex.isLibraryClass(value.getClass());
+        return value instanceof Record
+                || value instanceof KryoSerializable
+                || value.getClass().getTypeParameters().length > 0
+                || !ClassPathIndex.isLibraryClass(value.getClass());
     }
 
     /** @param least what a field must declare to be searched */
     private Object replaceParts(Object value, Content least, int depth) {
+        if (value instanceof Map.Entry<?, ?> entry && value.getClass() == PLAIN_ENTRY) {
+            Object key = replace(entry.getKey(), depth + 1);
+            Object content = replace(entry.getValue(), depth + 1);
+            return key == entry.getKey() && content == entry.getValue() ? value : Map.entry(key, content);
+        }
         ClassModel model = ClassModel.of(value.getClass());
+        if (!model.builder().canBuild() && ClassModel.isJdk(value.getClass()) && CollectionViews.isView(value)) {
+            Object contents = CollectionViews.contentsOf(value);
+            Object replaced = replaceParts(contents, least, depth);
+            return replaced == contents ? value : CollectionViews.like(value, replaced);
+        }
         Fields fields = model.isObject() ? FIELDS.get(value.getClass()) : null;
         if ((fields != null && fields.highest.compareTo(least) < 0)
                 || !model.builder().canBuild()) {
@@ -120,7 +137,9 @@ results.put(value, result);
         if (declared.stream().anyMatch(ActorRefReplacer::isRef)) {
             return Content.REFS;
         }
-        return declared.stream().anyMatch(ActorRefReplacer::isOpen) ? Content.OPEN_TYPE : Content.NO_REFS;
+        boolean isRaw = ClassModel.isCollection(field.type())
+                && field.declaredType().arguments().isEmpty();
+        return isRaw || declared.stream().anyMatch(ActorRefReplacer::isOpen) ? Content.OPEN_TYPE : Content.NO_REFS;
     }
 
     private static Stream<Class<?>> partsOf(Class<?> type) {

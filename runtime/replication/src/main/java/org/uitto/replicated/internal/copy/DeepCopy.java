@@ -119,7 +119,9 @@ public final class DeepCopy {
     /** A wrapper in a transient field shows the copy of its collection, as the one would that is created after a snapshot. */
     private Object copyCachedWrapper(Object wrapper, DeclaredType declared, FieldModel holder, int depth) {
         Object wrapped = ViewOfPart.Unwrapper.create(false).unwrap(wrapper);
-        return wrapped != null && (wrapped instanceof Map) == (wrapper instanceof Map) && ClassModel.of(wrapped.getClass()).kind() == Kind.COLLECTION
+        return wrapped != null
+                        && (wrapped instanceof Map) == (wrapper instanceof Map)
+                        && ClassModel.of(wrapped.getClass()).kind() == Kind.COLLECTION
                 ? CollectionViews.like(wrapper, copy(wrapped, declared, holder, depth))
                 : incomplete(wrapper);
     }

@@ -32,7 +32,11 @@ public final class SharingAnalysis {
     }
 
     private static int collectionsInFields(Class<?> type, Set<Class<?>> seen) {
-        return seen.add(type) ? ClassModel.of(type).serializedFields().stream().mapToInt(field -> collectionsIn(field.declaredType(), seen)).sum() : SEVERAL;
+        return seen.add(type)
+                ? ClassModel.of(type).serializedFields().stream()
+                        .mapToInt(field -> collectionsIn(field.declaredType(), seen))
+                        .sum()
+                : SEVERAL;
     }
 
     private static int collectionsIn(DeclaredType type, Set<Class<?>> seen) {
@@ -42,7 +46,9 @@ public final class SharingAnalysis {
         } else if (ClassModel.isCollection(type.raw()) && !type.arguments().isEmpty()) {
             return type.arguments().stream().allMatch(each -> collectionsIn(each, seen) == 0) ? 1 : SEVERAL;
         }
-        return model.isObject() && Modifier.isFinal(type.raw().getModifiers()) ? collectionsInFields(type.raw(), seen) : SEVERAL;
+        return model.isObject() && Modifier.isFinal(type.raw().getModifiers())
+                ? collectionsInFields(type.raw(), seen)
+                : SEVERAL;
     }
 
     /** Returns whether two of the serialized fields of {@code type}, at any depth, declare the same mutable class of the application. */

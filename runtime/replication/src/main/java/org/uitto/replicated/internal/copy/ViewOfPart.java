@@ -1,26 +1,25 @@
 package org.uitto.replicated.internal.copy;
 
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import java.util.SortedMap;
-import java.util.HashMap;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.OutputStream;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +65,9 @@ public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
      */
     static Set<ViewOfPart> find(
             Map<Object, FieldModel> views, Set<Object> mutable, Function<Object, @Nullable FieldModel> holders) {
-        List<Object> parts = mutable.stream().filter(each -> ClassModel.isCollection(each.getClass()) && !views.containsKey(each)).toList();
+        List<Object> parts = mutable.stream()
+                .filter(each -> ClassModel.isCollection(each.getClass()) && !views.containsKey(each))
+                .toList();
         Set<Integer> sizes = parts.stream().map(ViewOfPart::sizeOf).collect(Collectors.toSet());
         Map<FieldModel, Unwrapper> byHolder = new HashMap<>();
         views.forEach((view, holder) -> {
@@ -75,15 +76,18 @@ public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
             }
         });
         Set<ViewOfPart> found = new HashSet<>();
-        byHolder.forEach((holder, unwrapper) -> parts.stream().filter(unwrapper::hasFound)
-                .forEach(part -> found.add(new ViewOfPart(holder, new FieldLocation(holders.apply(part), part.getClass())))));
+        byHolder.forEach((holder, unwrapper) -> parts.stream()
+                .filter(unwrapper::hasFound)
+                .forEach(part ->
+                        found.add(new ViewOfPart(holder, new FieldLocation(holders.apply(part), part.getClass())))));
         return found;
     }
 
     /** Returns whether {@code place} is that of the viewed collection, which a serializer may have read as another class. */
     public boolean shows(FieldLocation place) {
         return Objects.equals(place.holder(), viewed.holder())
-                && (Map.class.isAssignableFrom(viewed.type()) ? Map.class : Collection.class).isAssignableFrom(place.type());
+                && (Map.class.isAssignableFrom(viewed.type()) ? Map.class : Collection.class)
+                        .isAssignableFrom(place.type());
     }
 
     private static int sizeOf(Object collection) {
@@ -103,11 +107,11 @@ public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
         private Unwrapper(boolean followsRanges) throws IOException {
             super(OutputStream.nullOutputStream());
             this.followsRanges = followsRanges;
-enableReplaceObject(true);
+            enableReplaceObject(true);
         }
 
         /** @param followsRanges whether to find the map of a {@code headMap} or the like, too */
-static Unwrapper create(boolean followsRanges) {
+        static Unwrapper create(boolean followsRanges) {
             try {
                 return new Unwrapper(followsRanges);
             } catch (IOException e) {
@@ -134,19 +138,22 @@ static Unwrapper create(boolean followsRanges) {
             }
             // A map of the JDK creates each of its views only once.
             return found.contains(part)
-                    || (part instanceof Map<?, ?> map && Stream.of(map.keySet(), map.values(), map.entrySet()).anyMatch(found::contains))
+                    || (part instanceof Map<?, ?> map
+                            && Stream.<Object>of(map.keySet(), map.values(), map.entrySet())
+                                    .anyMatch(found::contains))
                     || (part instanceof NavigableMap<?, ?> sorted && found.contains(sorted.descendingKeySet()));
         }
 
         @Override
         protected @Nullable Object replaceObject(Object object) {
             Class<?> owner = object.getClass().getEnclosingClass();
-            if (object instanceof Serializable && (owner == Collections.class || (followsRanges && owner == TreeMap.class))
-            && CollectionViews.isView(object)) {
+            if (object instanceof Serializable
+                    && (owner == Collections.class || (followsRanges && owner == TreeMap.class))
+                    && CollectionViews.isView(object)) {
                 return object;
             }
             found.add(object);
-wrapped = wrapped == null ? object : wrapped;
+            wrapped = wrapped == null ? object : wrapped;
             return null;
         }
     }

@@ -1,8 +1,8 @@
 package org.uitto.replicated.internal.effect;
 
-import java.util.stream.Stream;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
 
 /**
@@ -25,8 +25,14 @@ public record CommandDescription(
                 digest.unorderedPlaces());
     }
 
-/** Returns this description with one more removed place. */
-public CommandDescription withRemoved(int place) {
- return new CommandDescription(content, classes, classId, isSupplied, Stream.concat(removed.stream(), Stream.of(place)).toList(), unordered);
-}
+    /** Returns this description with one more removed place. */
+    public CommandDescription withRemoved(int place) {
+        return new CommandDescription(
+                content,
+                classes,
+                classId,
+                isSupplied,
+                Stream.concat(removed.stream(), Stream.of(place)).toList(),
+                unordered);
+    }
 }

@@ -1,7 +1,5 @@
 package org.uitto.replicated.internal.effect;
 
-import org.uitto.kryo.internal.schema.RecordField;
-import java.util.Objects;
 import static org.uitto.kryo.internal.StructuralChecksum.combine;
 import static org.uitto.kryo.internal.StructuralChecksum.ofText;
 
@@ -14,6 +12,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -35,6 +34,7 @@ import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.kryo.internal.schema.RecordField;
 import scala.Option;
 import scala.math.ScalaNumber;
 
@@ -96,7 +96,7 @@ public final class CommandDigest {
 
     private final boolean countsEmpty;
     private boolean hasAbsentOptional;
-private boolean isAmbiguous;
+    private boolean isAmbiguous;
     private final long content;
 
     /**
@@ -260,7 +260,7 @@ private boolean isAmbiguous;
         boolean isEmpty = EMPTY.stream()
                 .anyMatch(empty -> part == null ? property.field.type().isInstance(empty) : empty.equals(part));
         hasAbsentOptional |= isEmpty;
-isAmbiguous |= isEmpty && !Objects.equals(part, RecordField.absent(property.field.type()));
+        isAmbiguous |= isEmpty && !Objects.equals(part, RecordField.absent(property.field.type()));
         return part == null || isIgnored(part) || (isEmpty && !countsEmpty);
     }
 
@@ -294,7 +294,7 @@ isAmbiguous |= isEmpty && !Objects.equals(part, RecordField.absent(property.fiel
             otherClasses.add(type);
         }
         isAmbiguous |= DESCRIPTIONS.get(type).reusesName;
-int id = codec.explicitIdOf(value.getClass());
+        int id = codec.explicitIdOf(value.getClass());
         return id < 0 ? ofText(KryoCodec.firstNameOf(type)) : combine(11, id);
     }
 
@@ -328,7 +328,9 @@ int id = codec.explicitIdOf(value.getClass());
                 properties,
                 removed == null ? List.of() : List.of(removed.value()),
                 combine(ofText(type.getName()), definition),
- properties.stream().anyMatch(each -> each.name == ofText(each.field.name()) && !formerNameOf(each.field).equals(each.field.name())));
+                properties.stream()
+                        .anyMatch(each -> each.name == ofText(each.field.name())
+                                && !formerNameOf(each.field).equals(each.field.name())));
     }
 
     /** Returns the hash of the first former name, unless another field has that name. One of a superclass may have the same name. */

@@ -65,8 +65,11 @@ record FirstCommand(
             return new FirstCommand(command.fingerprint(), description, isKept ? bytes : NOT_KEPT, false);
         }
         CommandDigest digest = digestOf(codec, command);
-        return new FirstCommand(command.fingerprint(), digest.isAmbiguous() ? description.withRemoved(AMBIGUOUS) : description,
-                isKept ? bytes : NOT_KEPT, isKept && digest.classes() == description.classes());
+        return new FirstCommand(
+                command.fingerprint(),
+                digest.isAmbiguous() ? description.withRemoved(AMBIGUOUS) : description,
+                isKept ? bytes : NOT_KEPT,
+                isKept && digest.classes() == description.classes());
     }
 
     private static CommandDigest digestOf(KryoCodec codec, KeyedCommand command) {
@@ -107,8 +110,10 @@ record FirstCommand(
         } else if (first.isSupplied() && second.isSupplied()) {
             return hasSameFingerprint ? Match.SAME : Match.DIFFERENT;
         } else if (first.content() == second.content()) {
-            return first.isSupplied() || second.isSupplied() ? Match.SAME : compareEqualContent(codec, repeat, first, second);
-} else if (first.isSupplied() || second.isSupplied()) { // Such commands may differ in what does not count.
+            return first.isSupplied() || second.isSupplied()
+                    ? Match.SAME
+                    : compareEqualContent(codec, repeat, first, second);
+        } else if (first.isSupplied() || second.isSupplied()) { // Such commands may differ in what does not count.
             return compareValues(codec, repeat, second, false) == Match.SAME ? Match.SAME : Match.UNKNOWN;
         } else if (first.classId() != second.classId() && first.classId() >= 0 && second.classId() >= 0) {
             return Match.DIFFERENT;
@@ -124,7 +129,8 @@ record FirstCommand(
     }
 
     /** The content tells neither null from an empty {@code Optional}, as the fingerprint does, nor the two uses of a reused name. */
-    private Match compareEqualContent(KryoCodec codec, KeyedCommand repeat, CommandDescription first, CommandDescription second) {
+    private Match compareEqualContent(
+            KryoCodec codec, KeyedCommand repeat, CommandDescription first, CommandDescription second) {
         boolean hasSameFingerprint = fingerprint == repeat.fingerprint();
         if (first.classes() == second.classes()) {
             if (hasSameFingerprint || !digestOf(codec, repeat).hasAbsentOptional()) {
@@ -132,13 +138,15 @@ record FirstCommand(
             }
             return hasCallersClasses ? compareValues(codec, repeat, second, true) : Match.UNKNOWN;
         }
-        boolean isAmbiguous = first.removed().contains(AMBIGUOUS) || digestOf(codec, repeat).isAmbiguous();
+        boolean isAmbiguous =
+                first.removed().contains(AMBIGUOUS) || digestOf(codec, repeat).isAmbiguous();
         if (hasSameFingerprint && !isAmbiguous) {
             return Match.SAME;
         }
         return switch (compareValues(codec, repeat, second, true)) {
             case SAME -> Match.SAME;
-            case DIFFERENT -> hasCallersClasses ? Match.DIFFERENT : Match.UNKNOWN; // The first leader may have skipped a field.
+            case DIFFERENT ->
+                hasCallersClasses ? Match.DIFFERENT : Match.UNKNOWN; // The first leader may have skipped a field.
             default -> isAmbiguous ? Match.UNKNOWN : Match.SAME;
         };
     }

@@ -193,19 +193,21 @@ class ErrorRepliesTest {
                         .originalMessage());
     }
 
-private static byte[] asEarlier(byte[] bytes) {
- return new String(bytes, StandardCharsets.ISO_8859_1).replaceFirst("Renamed", "Earlier").getBytes(StandardCharsets.ISO_8859_1);
-}
+    private static byte[] asEarlier(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1)
+                .replaceFirst("Renamed", "Earlier")
+                .getBytes(StandardCharsets.ISO_8859_1);
+    }
 
-@Test
-void anOlderClassReadsRenamedFieldsAndConstants() throws Exception {
- Renamed renamed = new Renamed();
- renamed.price = 9;
- renamed.reason = Cause.QUOTA;
+    @Test
+    void anOlderClassReadsRenamedFieldsAndConstants() throws Exception {
+        Renamed renamed = new Renamed();
+        renamed.price = 9;
+        renamed.reason = Cause.QUOTA;
 
- Earlier copy = assertInstanceOf(Earlier.class, read(asEarlier(write(renamed))));
+        Earlier copy = assertInstanceOf(Earlier.class, read(asEarlier(write(renamed))));
 
- assertEquals(List.of(9L, Reason.LIMIT), List.of(copy.cents, copy.reason));
- assertInstanceOf(ThrowableNotSerializableException.class, read(asEarlier(write(new Renamed()))));
-}
+        assertEquals(List.of(9L, Reason.LIMIT), List.of(copy.cents, copy.reason));
+        assertInstanceOf(ThrowableNotSerializableException.class, read(asEarlier(write(new Renamed()))));
+    }
 }

@@ -76,9 +76,9 @@ class FirstCommandTest {
 
         record Patch(@Nullable Optional<String> note, long price) {}
 
-record Offer(long price) {}
+        record Offer(long price) {}
 
-record Tours(List<Plan> plans) {}
+        record Tours(List<Plan> plans) {}
 
         public record Rename(String name, int age, Collection<String> roles, Map<String, Integer> scores)
                 implements Json {}
@@ -119,9 +119,9 @@ record Tours(List<Plan> plans) {}
 
         record Sent(long cents) {}
 
-record Patch(@Nullable Optional<String> note, long price, int added) {}
+        record Patch(@Nullable Optional<String> note, long price, int added) {}
 
-record Offer(long price, @Formerly("price") long net) {}
+        record Offer(long price, @Formerly("price") long net) {}
 
         public record SetName(
                 String first, String last, long age, Collection<String> roles, Map<String, Integer> scores)
@@ -209,7 +209,9 @@ record Offer(long price, @Formerly("price") long net) {}
             Old.Tip.class,
             Old.Plan.class,
             Old.Login.class,
-            Old.Sent.class, Old.Patch.class, Old.Offer.class,
+            Old.Sent.class,
+            Old.Patch.class,
+            Old.Offer.class,
             Old.Tours.class);
     private static final Release NEW = Release.of(
             Forward.class,
@@ -221,7 +223,9 @@ record Offer(long price, @Formerly("price") long net) {}
             New.Tip.class,
             New.Plan.class,
             New.Login.class,
-            New.Sent.class, New.Patch.class, New.Offer.class);
+            New.Sent.class,
+            New.Patch.class,
+            New.Offer.class);
     private static final List<Release> BOTH = List.of(OLD, NEW);
     private static final int KEPT = 1 << 16;
 
@@ -340,7 +344,12 @@ record Offer(long price, @Formerly("price") long net) {}
         checkNeverSame(new Old.Patch(null, 1), new New.Patch(Optional.empty(), 1, 0));
         checkNeverSame(new Old.Patch(Optional.empty(), 1), new New.Patch(null, 1, 0));
         check(SAME, new Old.Patch(null, 1), new New.Patch(null, 1, 0));
-        check(SAME, BOTH, 0, described(new Old.Patch(Optional.empty(), 1)), described(new New.Patch(Optional.empty(), 1, 0)));
+        check(
+                SAME,
+                BOTH,
+                0,
+                described(new Old.Patch(Optional.empty(), 1)),
+                described(new New.Patch(Optional.empty(), 1, 0)));
     }
 
     @Test

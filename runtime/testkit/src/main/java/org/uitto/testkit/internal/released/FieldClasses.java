@@ -23,8 +23,12 @@ import org.uitto.kryo.internal.schema.FieldConversion;
 record FieldClasses(Class<?> owner, Predicate<Class<?>> hasSchema) {
     String describe() {
         StringBuilder text = new StringBuilder();
-        declarations().forEach((place, type) -> valueClassesOf(type).map(Class::getName).sorted()
-                .forEach(name -> text.append(',').append(place).append('=').append(name)));
+        declarations()
+                .forEach((place, type) -> valueClassesOf(type)
+                        .map(Class::getName)
+                        .sorted()
+                        .forEach(name ->
+                                text.append(',').append(place).append('=').append(name)));
         return text.toString();
     }
 
@@ -37,21 +41,26 @@ record FieldClasses(Class<?> owner, Predicate<Class<?>> hasSchema) {
             boolean isOfField = sides.length == 2 && (sides[0].equals(stored) || sides[0].startsWith(stored + "["));
             Class<?> present = isOfField ? declarations.get(field + sides[0].substring(stored.length())) : null;
             if (present != null) {
-                load(sides[1]).filter(old -> !holds(present, old)).ifPresent(old -> problems.add("The component " + field + " of "
-                        + owner.getName() + " may have stored a " + old.getTypeName() + ", which is no " + present.getTypeName()
-                        + ". Restore its type, and add a component with a new name instead."));
+                load(sides[1])
+                        .filter(old -> !holds(present, old)
+                                && !(sides[0].equals(stored) && FieldConversion.widens(old, present)))
+                        .ifPresent(old -> problems.add("The component " + field + " of "
+                                + owner.getName() + " may have stored a " + old.getTypeName() + ", which is no "
+                                + present.getTypeName()
+                                + ". Restore its type, and add a component with a new name instead."));
             }
         }
         return problems;
     }
 
     private boolean holds(Class<?> present, Class<?> old) {
-        return present.isAssignableFrom(old) || FieldConversion.widens(old, present) || (hasSchema.test(present) && hasSchema.test(old));
+        return present.isAssignableFrom(old) || (hasSchema.test(present) && hasSchema.test(old));
     }
 
     private static Stream<Class<?>> valueClassesOf(Class<?> type) {
         return type.isSealed() && !ClassPathIndex.isLibraryClass(type)
-                ? Stream.concat(Stream.of(type), StoredClasses.subtypesOf(type).stream()).filter(StoredClasses::isConcrete)
+                ? Stream.concat(Stream.of(type), StoredClasses.subtypesOf(type).stream())
+                        .filter(StoredClasses::isConcrete)
                 : Stream.of(type);
     }
 

@@ -1,12 +1,9 @@
 package org.uitto.testkit.internal.released;
 
-import org.uitto.kryo.internal.Reflection;
-import org.uitto.kryo.internal.FieldModel;
-import org.uitto.kryo.internal.ClassModel;
 import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
+import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.Reflection;
 import org.uitto.kryo.internal.jackson.JacksonMapper;
 import org.uitto.kryo.internal.schema.FieldConversion;
 
@@ -33,8 +33,8 @@ final class JacksonStructure {
     private final JacksonObject mapper;
     private final JacksonObject config;
 
-/** The types that enclose the one that is being compared. */
-private final Deque<Declared> compared = new ArrayDeque<>();
+    /** The types that enclose the one that is being compared. */
+    private final Deque<Declared> compared = new ArrayDeque<>();
 
     /**
      * A declared type.
@@ -86,11 +86,11 @@ private final Deque<Declared> compared = new ArrayDeque<>();
             constants.stream()
                     .filter(each -> !isConstant(each, type))
                     .forEach(each -> found.add(path + " has no constant " + each));
-findReusedConstants(constants, type, path, found);
+            findReusedConstants(constants, type, path, found);
         } else if (stored instanceof Map<?, ?> parts && !isScalar(type)) {
             Map<String, Declared> present = partsOf(type, true);
-compareAddedProperties(parts.keySet(), present.keySet(), type, path, found);
-compared.push(type);
+            compareAddedProperties(parts.keySet(), present.keySet(), type, path, found);
+            compared.push(type);
             new TreeMap<Object, Object>(parts).forEach((key, part) -> {
                 String name = key.toString();
                 String inner = path + (name.startsWith("[") || name.startsWith("(") ? "" : ".") + name;
@@ -102,14 +102,15 @@ compared.push(type);
                     found.add(inner + " no longer exists");
                 }
             });
-        compared.pop();
-} else if (stored.equals(RECURSIVE) ? !compared.contains(type) : !holds(type.raw(), stored)) {
+            compared.pop();
+        } else if (stored.equals(RECURSIVE) ? !compared.contains(type) : !holds(type.raw(), stored)) {
             found.add(path + " is now " + type.raw().getTypeName() + ", not " + stored);
         }
     }
 
     /** Jackson prefers a name to an alias, so old values would go to a property that reuses the name of a renamed one. */
-    private void compareAddedProperties(Set<?> stored, Set<String> present, Declared type, String path, List<String> found) {
+    private void compareAddedProperties(
+            Set<?> stored, Set<String> present, Declared type, String path, List<String> found) {
         if (type.javaType.is("isContainerType")) {
             return;
         }
@@ -117,7 +118,8 @@ compared.push(type);
         for (JacksonObject property : config.get("introspect", type.javaType).list("findProperties")) {
             String name = property.get("getName").toString();
             if (present.contains(name) && !stored.contains(name)) {
-                List<String> aliases = aliasesOf(property).stream().filter(stored::contains).toList();
+                List<String> aliases =
+                        aliasesOf(property).stream().filter(stored::contains).toList();
                 aliases.stream().filter(written::contains).forEach(alias -> found.add(reusedName(path, alias, name)));
                 if (aliases.isEmpty() && property.is("isRequired") && property.is("hasConstructorParameter")) {
                     found.add(path + "." + name + " is required, but was not stored");
@@ -129,10 +131,15 @@ compared.push(type);
     private void findReusedConstants(List<?> stored, Declared type, String path, List<String> found) {
         for (FieldModel constant : ClassModel.of(type.raw()).constants()) {
             Stream.of(constant.field().getAnnotations())
-                    .filter(each -> each.annotationType().getSimpleName().equals("JsonAlias") && !stored.contains(constant.name()))
-                    .flatMap(each -> Stream.of((String[]) Reflection.call(Reflection.method(each.annotationType(), "value"), each)))
+                    .filter(each -> each.annotationType().getSimpleName().equals("JsonAlias")
+                            && !stored.contains(constant.name()))
+                    .flatMap(each -> Stream.of(
+                            (String[]) Reflection.call(Reflection.method(each.annotationType(), "value"), each)))
                     .filter(alias -> stored.contains(alias) && isConstant(alias, type))
-                    .filter(alias -> !mapper.get("convertValue", alias, type.raw()).get("name").toString().equals(constant.name()))
+                    .filter(alias -> !mapper.get("convertValue", alias, type.raw())
+                            .get("name")
+                            .toString()
+                            .equals(constant.name()))
                     .forEach(alias -> found.add(reusedName(path, alias, constant.name())));
         }
     }
@@ -142,7 +149,12 @@ compared.push(type);
     }
 
     private List<String> aliasesOf(JacksonObject property) {
-        return config.get("getAnnotationIntrospector").list("findPropertyAliases", property.get("getPrimaryMember")).stream().map(JacksonObject::toString).toList();
+        return config
+                .get("getAnnotationIntrospector")
+                .list("findPropertyAliases", property.get("getPrimaryMember"))
+                .stream()
+                .map(JacksonObject::toString)
+                .toList();
     }
 
     /** A subtype with a logical name is written in any case, but read only if it is registered, as with {@code @JsonSubTypes}. */
@@ -230,7 +242,10 @@ compared.push(type);
                             .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
                             .map(JacksonObject::toString)
                             .orElse(subtype.getSimpleName());
-                    if (isReadableSubtype(base, id)) {subtypes.put("(" + property + id + ")", new Declared(mapper.get("constructType", subtype), true));}
+                    if (isReadableSubtype(base, id)) {
+                        subtypes.put(
+                                "(" + property + id + ")", new Declared(mapper.get("constructType", subtype), true));
+                    }
                 });
         return subtypes;
     }
@@ -243,8 +258,12 @@ compared.push(type);
                 Declared declared = declared(property.get("getPrimaryType"));
                 String name = property.get("getName").toString();
                 // The properties of an unwrapped value are stored in its holder, possibly with a prefix or suffix.
-                properties.put(config.get("getAnnotationIntrospector").find("findUnwrappingNameTransformer", property.get("getPrimaryMember"))
-                        .map(names -> "(" + name + " unwrapped as " + names.get("transform", "*") + ")").orElse(name), declared);
+                properties.put(
+                        config.get("getAnnotationIntrospector")
+                                .find("findUnwrappingNameTransformer", property.get("getPrimaryMember"))
+                                .map(names -> "(" + name + " unwrapped as " + names.get("transform", "*") + ")")
+                                .orElse(name),
+                        declared);
                 if (isReading) {
                     aliasesOf(property).forEach(alias -> properties.putIfAbsent(alias, declared));
                 }

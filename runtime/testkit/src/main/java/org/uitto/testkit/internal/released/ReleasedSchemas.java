@@ -1,7 +1,5 @@
 package org.uitto.testkit.internal.released;
 
-import org.uitto.kryo.internal.schema.FieldMatching;
-import java.util.Objects;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -11,6 +9,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,6 +22,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ConstantNames;
+import org.uitto.kryo.internal.schema.FieldMatching;
 import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
@@ -87,7 +87,8 @@ public final class ReleasedSchemas {
         schema.write(output);
         return "kryo " + KryoCodec.firstNameOf(type) + "(" + String.join(", ", parts)
                 + (schema.version() == 1 ? "" : "; version " + schema.version()) + ") "
-                + HexFormat.of().formatHex(output.toBytes()) + fieldClassesOf(type).describe();
+                + HexFormat.of().formatHex(output.toBytes())
+                + fieldClassesOf(type).describe();
     }
 
     private FieldClasses fieldClassesOf(Class<?> type) {
@@ -106,7 +107,8 @@ public final class ReleasedSchemas {
                     ofKryo.add(new KryoLine(
                             number,
                             kryo.group(1),
-                            ClassSchema.read(new Input(HexFormat.of().parseHex(kryo.group(2)))), kryo.group(3)));
+                            ClassSchema.read(new Input(HexFormat.of().parseHex(kryo.group(2)))),
+                            kryo.group(3)));
                 } else if (other.matches()) {
                     jackson.problemOf(other).ifPresent(text -> problems.add("Line " + number + ": " + text));
                 }
@@ -125,9 +127,9 @@ public final class ReleasedSchemas {
         for (KryoLine line : ofKryo) {
             ClassSchema own = codec.describe(line.schema.id());
             if (own != null) {
- narrowedFields(line, own).forEach(text -> problems.add("Line " + line.number + ": " + text));
-}
-if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
+                narrowedFields(line, own).forEach(text -> problems.add("Line " + line.number + ": " + text));
+            }
+            if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
                 problems.add("Line " + line.number + ": " + line.name + " was released with version "
                         + line.schema.version() + ". Keep its @SchemaVersion, with at least that value.");
             }
@@ -137,14 +139,20 @@ if (own != null && own.version() < line.schema.version()) { // A node accepts th
 
     /** Returns the changes of types that the comparison of the schemas does not find. */
     private List<String> narrowedFields(KryoLine line, ClassSchema own) {
-        FieldClasses classes = fieldClassesOf(Objects.requireNonNull(codec.registrations().byId(own.id())).type());
-        List<String> reported = codec.incompatibilities(List.of(line.schema)).stream().map(Incompatibility::part).toList();
+        FieldClasses classes = fieldClassesOf(
+                Objects.requireNonNull(codec.registrations().byId(own.id())).type());
+        List<String> reported = codec.incompatibilities(List.of(line.schema)).stream()
+                .map(Incompatibility::part)
+                .toList();
         FieldMatching matching = new FieldMatching(own, line.schema);
         List<String> problems = new ArrayList<>();
         for (int i = 0; i < line.schema.parts().size(); i++) {
-            String field = matching.target(i) == FieldMatching.NONE ? null : own.parts().get(matching.target(i)).name();
+            String field = matching.target(i) == FieldMatching.NONE
+                    ? null
+                    : own.parts().get(matching.target(i)).name();
             if (field != null && !reported.contains(field)) {
-                problems.addAll(classes.problemsOf(line.fieldClasses, line.schema.parts().get(i).name(), field));
+                problems.addAll(classes.problemsOf(
+                        line.fieldClasses, line.schema.parts().get(i).name(), field));
             }
         }
         return problems;

@@ -212,6 +212,17 @@ class SnapshotTransferTest extends SnapshotTransferScenario {
     }
 
     @Test
+    void aStalledTransferDoesNotPreventSnapshots() {
+        fetch("a");
+        nextRequest("a");
+        nodes.clockMoves(Duration.ofSeconds(4));
+
+        nodes.tell("c", new Save(SnapshotNodes.at(9), SnapshotNodes.GROUP, ByteString.fromArray(STATE)));
+
+        assertEquals(info(9, STATE), nodes.next(Saved.class).snapshot().info());
+    }
+
+    @Test
     void aPurgeAbortsOnlyAStalledTransfer() {
         nodes.keep("c", 5, STATE);
         fetch("a");

@@ -1,9 +1,12 @@
 package org.uitto.role.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.uitto.core.RoleState;
@@ -36,6 +39,22 @@ class AgreedProtocolVersionTest {
         assertEquals(0, restarts.get());
         version.onDurable(new Persisted(1, new LogPosition(2, 1), second.current()));
         assertEquals(1, restarts.get());
+    }
+
+    /** Otherwise a query of a view asks for an upgrade after a restore, whose log has its version only after the entries of the backup. */
+    @Test
+    void theVersionIsUnknownUntilTheReplicaHasJoined() {
+        AgreedProtocolVersion version = new AgreedProtocolVersion(() -> {});
+        TermAndVote term = new TermAndVote(1, Optional.empty());
+        RoleState joining = new RoleState.Newcomer(term, 1, Optional.empty(), Set.of());
+        InMemoryLog log = logWithFirstEntry(1, 1);
+
+        version.onStarted(joining, log);
+        version.onTransition(joining, Transition.to(joining), log);
+        assertFalse(version.isKnown());
+
+        version.onTransition(joining, Transition.to(new RoleState.Follower(term, 1, Optional.empty())), log);
+        assertTrue(version.isKnown());
     }
 
     private static InMemoryLog logWithFirstEntry(long term, int version) {

@@ -411,6 +411,57 @@ class DurableMessagesTest {
         assertFalse(cluster.join(erasure.status(Peer.keyOf("A"), TIMEOUT)).isComplete());
     }
 
+    /** The simulated disk store fails if a replica reads an entity that it has not loaded. */
+    @Test
+    void anErasureRemovesAStashedMessageWithoutReadingItsReceiver() {
+        cluster.startAll();
+        control("B/r", "close");
+        send("A/x", "B/r", "quiet secret.");
+        runFor(1);
+        for (int i = 0; i < 6; i++) {
+            erase("B/" + i); // Each replica takes a snapshot, so its restart replays no event of the receiver.
+        }
+        cluster.restartAll();
+        assertTrue(hasSecret());
+
+        erase("A/x");
+
+        assertFalse(hasSecret());
+    }
+
+    @Test
+    void aPurgeOnAStalledDiskDoesNotPostponeTheNext() {
+        cluster.startAll();
+        send("A/x", "solo", "1");
+        send("A/y", "solo", "2");
+        cluster.awaitDelivery();
+        EntityErasure erasure = cluster.type("A").erasure();
+        cluster.join(erasure.erase(Peer.keyOf("A"), "x", TIMEOUT));
+        cluster.world().runFor(Duration.ofMillis(150));
+        cluster.nodes().forEach(cluster.faults::stallDisk);
+        runFor(4);
+        cluster.nodes().forEach(cluster.faults::releaseDisk);
+        runFor(5);
+
+        cluster.join(erasure.erase(Peer.keyOf("A"), "y", TIMEOUT));
+
+        assertTrue(cluster.join(erasure.awaitCompletion(Peer.keyOf("A"), "y", TIMEOUT))
+                .isComplete());
+    }
+
+    /** Between groups with one voter, an empty batch takes no time, so a relay that repeats it at once never ends. */
+    @Test
+    void aRelayWaitsUntilItsFirstReceiverIsCommitted() {
+        PeerCluster single = new PeerCluster(World.ofSeed(1), CONFIG, 1);
+        single.startAll();
+        single.world().limitSteps(single.world().steps() + 100_000);
+
+        single.<Integer>join(single.ask("A/s", replyTo -> new Peer.Emit(List.of("solo"), List.of("1"), replyTo)));
+
+        single.awaitDelivery();
+        assertEquals(List.of("1"), single.linesOf("solo").texts("received", "A/s"));
+    }
+
     private void erase(String address) {
         EntityErasure erasure = cluster.type(address).erasure();
         cluster.retry(() -> erasure.erase(Peer.keyOf(address), address.substring(2), TIMEOUT));

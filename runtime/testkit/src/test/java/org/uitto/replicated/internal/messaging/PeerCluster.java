@@ -81,7 +81,8 @@ final class PeerCluster extends SimulatedCluster {
     }
 
     void start(NodeId machine) {
-        settings().configure(machine, machine.equals(CLIENT) ? nodes() : nodes().subList(0, 3));
+        settings()
+                .configure(machine, machine.equals(CLIENT) ? nodes() : nodes().subList(0, Math.min(3, nodes().size())));
         startProcess(machine, process -> {
             for (String name : List.of("A", "B")) {
                 var type = new SimulatedEntityType<>(

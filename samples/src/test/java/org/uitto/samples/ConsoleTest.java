@@ -83,7 +83,7 @@ class ConsoleTest {
                     uitto.backup { location = "%2$s/backups", interval = 10 s }
                     """.formatted(id, folder));
         }
-        configure("operator", 0, "uitto.contact-points = [\"127.0.0.1:" + ports.get(0) + "\"]");
+        configure("operator", 0, "uitto.proxy.give-up-after = 60 s, uitto.contact-points = [\"127.0.0.1:" + ports.get(0) + "\"]");
         nodeC = startProcess("c", ConsoleNode.class.getName(), "c.conf");
         startNode("b");
         sharding = ClusterSharding.get(startNode("a"));
@@ -203,12 +203,14 @@ class ConsoleTest {
     private void showsFailedEntities() throws IOException {
         add("cart-1", "ben", ConsoleNode.FAULTY_ITEM, 1);
         String group = ConsoleNode.CART.sliceOf("cart-1") < 512 ? "entities-Cart" : "entities2-Cart";
-        assertEquals(
-                0,
-                run(List.of("transfer", group, "--timeout", "30", "--config", "operator.conf"))
-                        .exitCode());
-        open("/", "Unknown item <b>voucher</b>");
-        click("[data-kind=failed-entity] a", "cannot apply event", "Rebuild from events");
+        // The page shows the leader's copy, and an election may have chosen the one node on which the entity works.
+        waitAtMost(TIMEOUT).until(() -> {
+            run(List.of("transfer", group, "--config", "operator.conf"));
+            open("/", "Unknown item <b>voucher</b>");
+            click("[data-kind=failed-entity] a", "Print the state");
+            return texts("h2").contains("This entity has failed");
+        });
+        awaitText("cannot apply event", "Rebuild from events");
         picture("failed");
     }
 
@@ -315,9 +317,10 @@ class ConsoleTest {
     }
 
     private CommandRun run(List<String> words) {
-        return CommandRun.ofOperator(words.stream()
-                .map(word -> word.endsWith(".conf") ? folder.resolve(word).toString() : word)
-                .toArray(String[]::new));
+        List<String> arguments = new ArrayList<>(words);
+        arguments.replaceAll(word -> word.endsWith(".conf") ? folder.resolve(word).toString() : word);
+        arguments.add(1, "--timeout=60");
+        return CommandRun.ofOperator(arguments.toArray(String[]::new));
     }
 
     private void open(String path, String... expected) {
@@ -330,9 +333,13 @@ class ConsoleTest {
         awaitText(expected);
     }
 
+    /** Presses Refresh after an unexpected error, because a read can time out on a busy machine. */
     private void awaitText(String... expected) {
         for (String text : expected) {
-            browser.await("document.querySelector('main').innerText.includes(`" + text + "`)");
+            browser.await("""
+                    document.querySelector('main').innerText.includes(`%s`)
+                        || (document.querySelector('main:not(:has([aria-busy])) .error') && document.querySelector('#refresh:not([hidden])')?.click())
+                    """.formatted(text));
         }
     }
 

@@ -4,7 +4,7 @@ import {command} from './commands.js';
 import {
   card, className, duration, element, empty, entityLink, error, form, heading, later, link, muted, number, pager, table, typeLink,
 } from './elements.js';
-import {fieldsOf, tree, valuesOf} from './json.js';
+import {fieldsOf, parse, tree, valuesOf} from './json.js';
 import {viewLink} from './views.js';
 
 const type = parameters.get('type') ?? '';
@@ -55,7 +55,7 @@ function state({json}) {
   const entity = fieldsOf(json);
   const timers = valuesOf(entity.timers).map(each => JSON.parse(each));
   return [
-    entity.error ? card('This entity has failed', error(JSON.parse(entity.error))) : element('div.columns',
+    entity.error ? failure(JSON.parse(entity.error)) : element('div.columns',
       card('State', tree(entity.state, 3)),
       element('div.stack',
         card('Details', element('dl.facts',
@@ -64,8 +64,17 @@ function state({json}) {
         card('Timers', timers.length === 0 ? muted('None.') : element('dl.facts', timers.map(timer))))),
     card('Commands',
       command('Print the state', ['entity', type, id]),
+      command('Replace the state', ['entity', type, id], ['--replace', 'state.json']),
+      command('Delete the entity', ['entity', type, id], ['--delete']),
       command('Rebuild from events', ['rebuild', type, id]),
-      muted('A command that changes data only shows what it would do, until you add --yes.')),
+      muted('To replace the state, print it into state.json and edit that file. Each change is only previewed, until you confirm it with --yes.')),
+  ];
+}
+
+function failure(reason) {
+  return [
+    card('This entity has failed', error(reason)),
+    card('Last good state', later(get('last-good-state', {type, id}), ({json}) => json === null ? muted('None can be shown.') : tree(parse(json), 3))),
   ];
 }
 

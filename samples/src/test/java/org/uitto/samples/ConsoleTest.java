@@ -83,7 +83,10 @@ class ConsoleTest {
                     uitto.backup { location = "%2$s/backups", interval = 10 s }
                     """.formatted(id, folder));
         }
-        configure("operator", 0, "uitto.proxy.give-up-after = 60 s, uitto.contact-points = [\"127.0.0.1:" + ports.get(0) + "\"]");
+        configure(
+                "operator",
+                0,
+                "uitto.proxy.give-up-after = 60 s, uitto.contact-points = [\"127.0.0.1:" + ports.get(0) + "\"]");
         nodeC = startProcess("c", ConsoleNode.class.getName(), "c.conf");
         startNode("b");
         sharding = ClusterSharding.get(startNode("a"));
@@ -111,7 +114,7 @@ class ConsoleTest {
         assertEquals("", browser.text("location.hash"));
         browser.await(
                 "/\\d/.test(document.querySelector('.card:last-child td:nth-child(5)').innerText)"); // A rate needs two
-                                                                                                     // samples.
+        // samples.
         picture("overview");
 
         pagesThroughIds();
@@ -210,7 +213,7 @@ class ConsoleTest {
             click("[data-kind=failed-entity] a", "Print the state");
             return texts("h2").contains("This entity has failed");
         });
-        awaitText("cannot apply event", "Rebuild from events");
+        awaitText("cannot apply event", "totalCents: 100", "entity Cart cart-1 --replace");
         picture("failed");
     }
 
@@ -318,7 +321,8 @@ class ConsoleTest {
 
     private CommandRun run(List<String> words) {
         List<String> arguments = new ArrayList<>(words);
-        arguments.replaceAll(word -> word.endsWith(".conf") ? folder.resolve(word).toString() : word);
+        arguments.replaceAll(
+                word -> word.endsWith(".conf") ? folder.resolve(word).toString() : word);
         arguments.add(1, "--timeout=60");
         return CommandRun.ofOperator(arguments.toArray(String[]::new));
     }

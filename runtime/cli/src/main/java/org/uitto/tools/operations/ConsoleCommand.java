@@ -71,6 +71,8 @@ public final class ConsoleCommand implements Callable<Integer> {
                         entities::ids,
                         "/api/entity",
                         entities::entity,
+                        "/api/last-good-state",
+                        entities::lastGoodState,
                         "/api/events",
                         entities::events,
                         "/api/query",

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -19,6 +20,7 @@ import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.rebuild.ExportPage;
+import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.tools.commandline.JsonLine;
@@ -83,6 +85,19 @@ final class ConsoleEntities {
                     "The state is too large for a browser. Read it with \"uitto export " + key.name() + "\".");
         }
         return new JsonLine().put("json", line);
+    }
+
+    /** Returns the state before the event on which an entity has failed, or its current state if it has recovered. */
+    JsonLine lastGoodState(QueryString request) {
+        EntityInspection inspection = EntityInspection.of(system, keyOf(request, ProtocolVersion.FOURTH));
+        try {
+            return new JsonLine().put("json", await(inspection.state(request.required("id"))));
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof FailedEntityException failed) {
+                return new JsonLine().put("json", failed.lastGoodState());
+            }
+            throw e;
+        }
     }
 
     JsonLine events(QueryString request) {

@@ -342,6 +342,7 @@ class PagesTest {
     }
 
     /** Takes the screenshots for the documentation: {@code -Duitto.pictures=docs/pictures}, relative to the project. */
+    @Tag("thorough")
     @Test
     @EnabledIfSystemProperty(named = "uitto.pictures", matches = ".+")
     void takesTheScreenshotsForTheDocumentation() throws IOException {

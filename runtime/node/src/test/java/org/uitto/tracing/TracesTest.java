@@ -271,7 +271,16 @@ class TracesTest {
         });
 
         assertEquals(StatusCode.ERROR, span(caller, "uitto.ask").getStatus().getStatusCode());
-        assertEquals("rejected", span(caller, "uitto.handle").getAttributes().get(SpanAttributes.OUTCOME));
+        // A rejection is not logged, so the handler runs again if the proxy has repeated the command.
+        long sentCount = span(caller, "uitto.ask").getEvents().stream()
+                .filter(event -> event.getName().equals("sent"))
+                .count();
+        List<String> outcomes = spans(caller).stream()
+                .filter(span -> span.getName().equals("uitto.handle"))
+                .map(span -> span.getAttributes().get(SpanAttributes.OUTCOME))
+                .toList();
+        assertEquals(List.of("rejected"), outcomes.stream().distinct().toList());
+        assertTrue(outcomes.size() <= sentCount, outcomes + " for " + sentCount + " attempts");
         assertEquals(StatusCode.UNSET, span(caller, "uitto.read").getStatus().getStatusCode());
     }
 

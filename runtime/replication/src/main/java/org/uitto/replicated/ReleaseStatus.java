@@ -6,7 +6,8 @@ import java.util.List;
  * The result of comparing the application's release on one node with the data of one replica; see {@code docs/operate/releases.md}.
  *
  * @param isChecking whether the check that follows a start is still running
- * @param unreadableCount the entities, stashed commands and durable messages whose stored data this release cannot read or apply
+ * @param unreadableCount the entities, stashed commands and durable messages whose stored data this release cannot read or apply. Data
+ *     that has halted the replica counts as one
  * @param skipsData whether values are stored that this release has no field or class for
  * @param incompatibilities the causes with their remedies; at most {@value #MAX_NAMED}. The node's log has all
  */

@@ -70,7 +70,8 @@ final class StatusJson {
                                         .put("class", use.className())
                                         .put("place", StatusTable.kebabCase(use.place())))
                                 .toList())
-                .put("certificate_ends", certificateExpiry)
+                .put("incompatibilities", status.release().incompatibilities())
+.put("certificate_ends", certificateExpiry)
                 .put("version", group.version())
                 .put("agreed_version", group.configuration().version())
                 .put("peers", group.peers().stream().map(StatusJson::peer).toList());

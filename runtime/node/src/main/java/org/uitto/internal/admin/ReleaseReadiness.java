@@ -1,5 +1,6 @@
 package org.uitto.internal.admin;
 
+import org.uitto.role.GroupStatus.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +33,12 @@ final class ReleaseReadiness {
                         .filter(reason -> own.release().isChecking() && !checked.isEmpty()));
     }
 
-    private static boolean servesMore(ReplicaStatus peer, ReplicaStatus own) {
+    /** Returns whether a replica has halted on data that its release cannot read or apply. */
+static boolean isHaltedByRelease(ReplicaStatus replica) {
+return replica.group().role() == Role.HALTED && replica.release().unreadableCount() > 0;
+}
+
+private static boolean servesMore(ReplicaStatus peer, ReplicaStatus own) {
         FailedEntities failed = peer.failedEntities();
         List<String> failedIds = failed.named().stream().map(Failure::entityId).toList();
         // A failure without an event is listed only by the replica that has used the entity.

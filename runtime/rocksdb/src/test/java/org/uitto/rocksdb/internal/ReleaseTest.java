@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import org.uitto.ReplicatedActor;
+import org.uitto.replicated.Consistency;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -110,6 +113,7 @@ class ReleaseTest {
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, ActorSystem<Void>> running = new HashMap<>();
     private String store = "disk";
+private boolean hasSingleActor;
 
     @TempDir
     private Path folder = Path.of("");
@@ -192,7 +196,34 @@ class ReleaseTest {
         assertCredit(500);
     }
 
-    @Test
+    @Tag("thorough")
+@Test
+void aReleaseThatHaltsAnActorOnAllNodesDoesNotBlockItsRepair() {
+store = "heap";
+hasSingleActor = true;
+startWithCredit(READ, "a", "b", "c");
+askSingleActor(500);
+for (String node : addresses.keySet()) {
+await(Raft.get(system(node)).<Grant, String>read("single", Consistency.linearizable(), replyTo -> new Grant(READ, replyTo), TIMEOUT));
+await(operations(node).takeSnapshot("single", addressOf(node), TIMEOUT));
+waitAtMost(TIMEOUT).until(() -> await(operations(node).status("single", addressOf(node), TIMEOUT)).group(), group -> group.log().snapshot().isPresent() && group.disk().writesUnderWay() == 0);
+}
+
+restart("c", Release.RETYPED);
+waitAtMost(TIMEOUT).until(() -> reasons("c").toString(), text -> text.contains("cannot be restored"));
+restart("b", Release.RETYPED);
+restart("a", Release.RETYPED);
+addresses.keySet().forEach(this::awaitReady);
+
+addresses.keySet().forEach(node -> deploy(node, Release.CREDIT));
+assertEquals(new Credit(1, 500).toString(), askSingleActor(READ));
+}
+
+private String askSingleActor(long credit) {
+return await(AskPattern.<Grant, String>ask(Raft.get(system("a")).ref(Grant.class, "single"), replyTo -> new Grant(credit, replyTo), TIMEOUT, system("a").scheduler()));
+}
+
+@Test
     void anUnusedFieldCanBeRolledBackAndDeployedAgain() {
         startWithCredit(0, "a");
         grant("ben", 0);
@@ -274,6 +305,7 @@ class ReleaseTest {
                         "accounts",
                         ConfigFactory.load(ConfigFactory.parseMap(own).withFallback(config))));
         ClusterSharding.get(system(node)).init(Entity.of(KEY, context -> new AccountBehavior(release)));
+if (hasSingleActor) { Raft.get(system(node)).start(ReplicatedActor.of("single", () -> new AccountBehavior(release))); }
     }
 
     private List<String> reasons(String node) {

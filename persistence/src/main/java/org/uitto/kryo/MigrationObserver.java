@@ -2,6 +2,9 @@ package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Output;
+import org.uitto.kryo.internal.RecordAnalysis;
+import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.kryo.internal.schema.VersionListener;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -58,12 +61,29 @@ final class MigrationObserver {
     }
 
     /**
-     * Checks a record that was just read.
+     * Constructs a record from the values that were just read, and checks it.
      *
      * @param values the arguments of its constructor
      * @param dropped the stored fields that it lacks, and whose values were not the default
      */
-    void onRead(Record record, Object[] values, ClassSchema written, List<FieldSchema> dropped) {
+    Record construct(Object[] values, ClassSchema written, List<FieldSchema> dropped) {
+VersionListener<Omission> listener = kryo.readContext().versionListener();
+boolean isCompared = listener != null && listener.comparesValues() && !RecordAnalysis.onlyStoresComponents(type);
+long before = isCompared ? checksumOf(values) : 0;
+Record record = constructor.apply(values);
+if (isCompared && before != checksumOf(values)) { kryo.readContext().reportOtherVersion(type); }
+check(record, values, written, dropped);
+return record;
+}
+
+/** Changes if the constructor modifies an argument, such as a list. */
+private static long checksumOf(Object[] values) {
+try { return StructuralChecksum.of(values, Set.of()); } catch (Throwable e) {
+ApplicationExceptionPolicy.contain(e); // An observation must not make a value unreadable.
+return 0; }
+}
+
+private void check(Record record, Object[] values, ClassSchema written, List<FieldSchema> dropped) {
         if (written != latestSchema || versions.count() != latestCount) {
             latestSchema = written;
             latestCount = versions.count();

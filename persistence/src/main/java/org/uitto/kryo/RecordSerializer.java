@@ -124,11 +124,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
             plan.readHeader(input);
             values = plan.isSame() ? readInOrder(kryo, input, fields.length) : readByName(kryo, input, plan, dropped);
         }
-        Record record = construct(values);
-        if (migrations != null && plan != null && context.isTolerant()) {
-            migrations.onRead(record, values, plan.written(), dropped);
-        }
-        return record;
+        return migrations != null && plan != null && context.isTolerant() ? migrations.construct(values, plan.written(), dropped) : construct(values);
     }
 
     private Record construct(Object[] values) {

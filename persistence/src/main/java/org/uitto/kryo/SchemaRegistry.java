@@ -1,5 +1,6 @@
 package org.uitto.kryo;
 
+import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,7 +32,8 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
     private final Set<Integer> described = ConcurrentHashMap.newKeySet();
 
     private final Consumer<Class<?>> describer;
-    private volatile boolean hasRemovedFields;
+    private final Set<String> restoredFields = ConcurrentHashMap.newKeySet();
+private volatile boolean hasRemovedFields;
 
     /** @param describer creates the serializer of a class, which declares its schema here */
     SchemaRegistry(RegistrationTable table, Consumer<Class<?>> describer) {
@@ -87,7 +89,15 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
         return hasRemovedFields;
     }
 
-    /** Returns the id of a class; 0 if it has none. */
+    /** Logs once for each field of {@code own} that the writer had removed. Refusing its data would prevent rolling updates. */
+void warnOfRestoredFields(ClassSchema written, ClassSchema own) {
+for (FieldSchema field : own.parts()) {
+String name = field.name() + " of " + nameOf(own.id());
+if (written.removedFields().contains(field.name()) && written.parts().stream().noneMatch(field::isSameField) && restoredFields.add(name)) {
+LoggerFactory.getLogger(SchemaRegistry.class).warn("The field {} is read as its default from the data of a release that has removed it. If this release uses the field, deploy that one again, or restore a backup; see docs/operate/releases.md.", name);
+}}}
+
+/** Returns the id of a class; 0 if it has none. */
     int idOf(Class<?> type) {
         RegisteredType registered = table.of(type);
         return registered == null ? 0 : registered.id();

@@ -4,6 +4,9 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import org.uitto.kryo.internal.RecordAnalysis;
+import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.RegisteredType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -74,8 +77,9 @@ public final class StoredValue {
         try {
             RestingValue value = RestingValue.read(kryo, input);
             if (writtenAs.isEmpty()) {
-                new StoredValue(guarded.captured(), writtenAs).reportHiddenChange(value, own);
-            }
+                new StoredValue(guarded.captured(), writtenAs).reportHiddenChange(of(value), own);
+            } else if (mayModifyArguments(value.shapes(), own) && writtenAs.holds(value.shapes())) {
+new StoredValue(guarded.captured(), writtenAs).reportOtherContent(of(value), own); }
             return value;
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e);
@@ -117,8 +121,7 @@ public final class StoredValue {
     }
 
     /** Returns the classes of which it holds another version, or its own class if it is unreadable. */
-    public List<String> otherVersions(KryoCodec codec) {
-        VersionDifferences<Omission> differences = new VersionDifferences<>();
+    public List<String> otherVersions(KryoCodec codec) { VersionDifferences<Omission> differences = VersionDifferences.comparingValues();
         try {
             value(codec, differences);
             return differences.classNames();
@@ -172,18 +175,35 @@ public final class StoredValue {
     }
 
     /** Reports a value that another serializer now writes with other fields, but with the same manifest. */
-    private void reportHiddenChange(RestingValue current, UittoKryo kryo) {
+    private void reportHiddenChange(StoredValue current, UittoKryo kryo) {
         KryoCodec codec = kryo.codec();
         VersionListener<Omission> listener = kryo.readContext().versionListener();
         if (codec != null
                 && listener != null
-                && current.lengthBytes() != bytes.length
-                && className(codec).equals(of(current).className(codec))) {
-            listener.onOtherVersion(className(codec), changeTo(of(current), codec) == Change.LOSS);
+                && !equals(current) && className(codec).equals(current.className(codec))) {
+Change change = changeTo(current, codec);
+if (change != Change.NONE) { listener.onOtherVersion(className(codec), change == Change.LOSS); }
         }
     }
 
-    private enum Change {
+    private static boolean mayModifyArguments(ClassShapes schemas, UittoKryo kryo) {
+for (ClassSchema schema : schemas.all()) {
+Class<?> type = schema.id() < RegisteredType.FIRST_USER_ID ? null : kryo.schemas().classOf(schema.id());
+if (type != null && type.isRecord() && !RecordAnalysis.onlyStoresComponents(type)) { return true; }
+}
+return false;
+}
+
+/** Reports a value that the same schemas now write with other bytes. Their order does not count, because that of a hash table may vary. */
+private void reportOtherContent(StoredValue current, UittoKryo kryo) {
+VersionListener<Omission> listener = kryo.readContext().versionListener();
+if (listener != null && !equals(current) && !Arrays.equals(sortedBytes(), current.sortedBytes())) {
+listener.onOtherVersion(kryo.schemas().nameOf(classId()), false);
+}}
+
+private byte[] sortedBytes() { byte[] sorted = bytes.clone(); Arrays.sort(sorted); return sorted; }
+
+private enum Change {
         NONE,
         ADDITION,
         LOSS
@@ -197,7 +217,7 @@ public final class StoredValue {
         if (isJackson ? !before.get().areContainedIn(after.get()) : current.bytes.length < bytes.length) {
             return Change.LOSS;
         }
-        return current.bytes.length == bytes.length ? Change.NONE : Change.ADDITION;
+        return (isJackson ? before.equals(after) : current.bytes.length == bytes.length) ? Change.NONE : Change.ADDITION;
     }
 
     private List<String> namesIn(VersionDifferences<Omission> differences, KryoCodec codec) {

@@ -29,7 +29,13 @@ public final class RecordAnalysis {
         }
     };
 
-    private RecordAnalysis() {}
+    private static final ClassValue<Boolean> ONLY_STORES = new ClassValue<>() {
+@Override
+protected Boolean computeValue(Class<?> type) {
+return storesArgumentsAfter("load 0;other;", type); // The call of the superclass.
+}};
+
+private RecordAnalysis() {}
 
     /** Returns whether {@code type} is a record that does more with its components than validate and copy them. */
     public static boolean computesComponents(Class<?> type) {
@@ -41,6 +47,16 @@ public final class RecordAnalysis {
      * are, after any validation. Unlike {@link #computesComponents}, this notices a default value, or a copy.
      */
     public static boolean keepsComponents(Class<?> type) {
+return storesArgumentsAfter("[^=]*", type);
+}
+
+/** Returns true only if the canonical constructor of a record does nothing but store its arguments, so that it modifies none of them. */
+public static boolean onlyStoresComponents(Class<?> type) {
+return ONLY_STORES.get(type);
+}
+
+/** @param prologue a regular expression for the output of {@link CodePrinter} before the assignments */
+private static boolean storesArgumentsAfter(String prologue, Class<?> type) {
         Map<String, StringBuilder> code = new HashMap<>();
         ClassFile.visit(type, new ClassVisitor(Opcodes.ASM5) {
             @Override
@@ -63,7 +79,7 @@ public final class RecordAnalysis {
             slot += descriptor.equals("J") || descriptor.equals("D") ? 2 : 1;
         }
         return String.valueOf(code.get("<init>(" + parameters + ")V"))
-                .matches("[^=]*" + Pattern.quote(assignments + "return;"));
+                .matches(prologue + Pattern.quote(assignments + "return;"));
     }
 
     /** Prints the instructions that move values or choose between them. Each assignment starts with "=". */

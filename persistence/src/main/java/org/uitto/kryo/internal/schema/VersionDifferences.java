@@ -14,6 +14,17 @@ public final class VersionDifferences<Skipped> implements VersionListener<Skippe
     private final Set<Skipped> omissions = new LinkedHashSet<>();
     private final Set<String> classNames = new TreeSet<>();
     private boolean hasNewer;
+private boolean comparesValues;
+
+/** Returns an instance that {@linkplain #comparesValues compares values}. */
+public static <Skipped> VersionDifferences<Skipped> comparingValues() {
+VersionDifferences<Skipped> differences = new VersionDifferences<>();
+differences.comparesValues = true;
+return differences;
+}
+
+@Override
+public boolean comparesValues() { return comparesValues; }
 
     @Override
     public synchronized void accept(Skipped omission) {

@@ -14,4 +14,7 @@ public interface VersionListener<Skipped> extends Consumer<Skipped> {
      * @param isNewer whether the manifest has a higher version number than this node writes
      */
     void onOtherVersion(String className, boolean isNewer);
+
+/** Returns whether values are compared with their stored form. That takes time, and reveals the migrations that no schema or manifest shows. */
+default boolean comparesValues() { return false; }
 }

@@ -395,7 +395,7 @@ public final class ValueCodec {
     /** Reads the next value, and returns the classes of which it holds another version, or what this node lacks to read it. */
     public List<String> otherVersions(Input input, ClassShapes writtenAs) throws CodecException {
         int end = positionAfter(input, 1);
-        VersionDifferences<Omission> differences = new VersionDifferences<>();
+        VersionDifferences<Omission> differences = VersionDifferences.comparingValues();
         try {
             read(input, writtenAs, differences);
         } catch (CodecException e) {

@@ -2,9 +2,6 @@ package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Output;
-import org.uitto.kryo.internal.RecordAnalysis;
-import org.uitto.kryo.internal.StructuralChecksum;
-import org.uitto.kryo.internal.schema.VersionListener;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -16,11 +13,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.internal.RecordAnalysis;
+import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.Reading;
 import org.uitto.kryo.internal.schema.RecordField;
+import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * Observes the records of one class that a replica reads. If the constructor changes a stored value, the data still needs that code: it is
@@ -67,23 +67,29 @@ final class MigrationObserver {
      * @param dropped the stored fields that it lacks, and whose values were not the default
      */
     Record construct(Object[] values, ClassSchema written, List<FieldSchema> dropped) {
-VersionListener<Omission> listener = kryo.readContext().versionListener();
-boolean isCompared = listener != null && listener.comparesValues() && !RecordAnalysis.onlyStoresComponents(type);
-long before = isCompared ? checksumOf(values) : 0;
-Record record = constructor.apply(values);
-if (isCompared && before != checksumOf(values)) { kryo.readContext().reportOtherVersion(type); }
-check(record, values, written, dropped);
-return record;
-}
+        VersionListener<Omission> listener = kryo.readContext().versionListener();
+        boolean isCompared =
+                listener != null && listener.comparesValues() && !RecordAnalysis.onlyStoresComponents(type);
+        long before = isCompared ? checksumOf(values) : 0;
+        Record record = constructor.apply(values);
+        if (isCompared && before != checksumOf(values)) {
+            kryo.readContext().reportOtherVersion(type);
+        }
+        check(record, values, written, dropped);
+        return record;
+    }
 
-/** Changes if the constructor modifies an argument, such as a list. */
-private static long checksumOf(Object[] values) {
-try { return StructuralChecksum.of(values, Set.of()); } catch (Throwable e) {
-ApplicationExceptionPolicy.contain(e); // An observation must not make a value unreadable.
-return 0; }
-}
+    /** Changes if the constructor modifies an argument, such as a list. */
+    private static long checksumOf(Object[] values) {
+        try {
+            return StructuralChecksum.of(values, Set.of());
+        } catch (Throwable e) {
+            ApplicationExceptionPolicy.contain(e); // An observation must not make a value unreadable.
+            return 0;
+        }
+    }
 
-private void check(Record record, Object[] values, ClassSchema written, List<FieldSchema> dropped) {
+    private void check(Record record, Object[] values, ClassSchema written, List<FieldSchema> dropped) {
         if (written != latestSchema || versions.count() != latestCount) {
             latestSchema = written;
             latestCount = versions.count();

@@ -54,7 +54,7 @@ final class ReadPlanCache {
                 isOtherVersion = written != null && ClassVersions.isOtherVersion(own, written);
                 if (written != null && isOtherVersion) {
                     registry.versions().add(written, own);
-registry.warnOfRestoredFields(written, own);
+                    registry.warnOfRestoredFields(written, own);
                 }
             }
             latestSchemas = schemas;

@@ -124,7 +124,9 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
             plan.readHeader(input);
             values = plan.isSame() ? readInOrder(kryo, input, fields.length) : readByName(kryo, input, plan, dropped);
         }
-        return migrations != null && plan != null && context.isTolerant() ? migrations.construct(values, plan.written(), dropped) : construct(values);
+        return migrations != null && plan != null && context.isTolerant()
+                ? migrations.construct(values, plan.written(), dropped)
+                : construct(values);
     }
 
     private Record construct(Object[] values) {

@@ -1,6 +1,5 @@
 package org.uitto.kryo;
 
-import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.FieldSchema;
@@ -33,7 +33,7 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
 
     private final Consumer<Class<?>> describer;
     private final Set<String> restoredFields = ConcurrentHashMap.newKeySet();
-private volatile boolean hasRemovedFields;
+    private volatile boolean hasRemovedFields;
 
     /** @param describer creates the serializer of a class, which declares its schema here */
     SchemaRegistry(RegistrationTable table, Consumer<Class<?>> describer) {
@@ -90,14 +90,21 @@ private volatile boolean hasRemovedFields;
     }
 
     /** Logs once for each field of {@code own} that the writer had removed. Refusing its data would prevent rolling updates. */
-void warnOfRestoredFields(ClassSchema written, ClassSchema own) {
-for (FieldSchema field : own.parts()) {
-String name = field.name() + " of " + nameOf(own.id());
-if (written.removedFields().contains(field.name()) && written.parts().stream().noneMatch(field::isSameField) && restoredFields.add(name)) {
-LoggerFactory.getLogger(SchemaRegistry.class).warn("The field {} is read as its default from the data of a release that has removed it. If this release uses the field, deploy that one again, or restore a backup; see docs/operate/releases.md.", name);
-}}}
+    void warnOfRestoredFields(ClassSchema written, ClassSchema own) {
+        for (FieldSchema field : own.parts()) {
+            String name = field.name() + " of " + nameOf(own.id());
+            if (written.removedFields().contains(field.name())
+                    && written.parts().stream().noneMatch(field::isSameField)
+                    && restoredFields.add(name)) {
+                LoggerFactory.getLogger(SchemaRegistry.class)
+                        .warn(
+                                "The field {} is read as its default from the data of a release that has removed it. If this release uses the field, deploy that one again, or restore a backup; see docs/operate/releases.md.",
+                                name);
+            }
+        }
+    }
 
-/** Returns the id of a class; 0 if it has none. */
+    /** Returns the id of a class; 0 if it has none. */
     int idOf(Class<?> type) {
         RegisteredType registered = table.of(type);
         return registered == null ? 0 : registered.id();

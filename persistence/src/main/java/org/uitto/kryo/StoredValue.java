@@ -4,9 +4,6 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import org.uitto.kryo.internal.RecordAnalysis;
-import org.uitto.kryo.internal.schema.ClassSchema;
-import org.uitto.kryo.internal.schema.RegisteredType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +13,11 @@ import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
+import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.kryo.internal.schema.VersionListener;
 
@@ -79,7 +79,8 @@ public final class StoredValue {
             if (writtenAs.isEmpty()) {
                 new StoredValue(guarded.captured(), writtenAs).reportHiddenChange(of(value), own);
             } else if (mayModifyArguments(value.shapes(), own) && writtenAs.holds(value.shapes())) {
-new StoredValue(guarded.captured(), writtenAs).reportOtherContent(of(value), own); }
+                new StoredValue(guarded.captured(), writtenAs).reportOtherContent(of(value), own);
+            }
             return value;
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e);
@@ -121,7 +122,8 @@ new StoredValue(guarded.captured(), writtenAs).reportOtherContent(of(value), own
     }
 
     /** Returns the classes of which it holds another version, or its own class if it is unreadable. */
-    public List<String> otherVersions(KryoCodec codec) { VersionDifferences<Omission> differences = VersionDifferences.comparingValues();
+    public List<String> otherVersions(KryoCodec codec) {
+        VersionDifferences<Omission> differences = VersionDifferences.comparingValues();
         try {
             value(codec, differences);
             return differences.classNames();
@@ -180,30 +182,42 @@ new StoredValue(guarded.captured(), writtenAs).reportOtherContent(of(value), own
         VersionListener<Omission> listener = kryo.readContext().versionListener();
         if (codec != null
                 && listener != null
-                && !equals(current) && className(codec).equals(current.className(codec))) {
-Change change = changeTo(current, codec);
-if (change != Change.NONE) { listener.onOtherVersion(className(codec), change == Change.LOSS); }
+                && !equals(current)
+                && className(codec).equals(current.className(codec))) {
+            Change change = changeTo(current, codec);
+            if (change != Change.NONE) {
+                listener.onOtherVersion(className(codec), change == Change.LOSS);
+            }
         }
     }
 
     private static boolean mayModifyArguments(ClassShapes schemas, UittoKryo kryo) {
-for (ClassSchema schema : schemas.all()) {
-Class<?> type = schema.id() < RegisteredType.FIRST_USER_ID ? null : kryo.schemas().classOf(schema.id());
-if (type != null && type.isRecord() && !RecordAnalysis.onlyStoresComponents(type)) { return true; }
-}
-return false;
-}
+        for (ClassSchema schema : schemas.all()) {
+            Class<?> type = schema.id() < RegisteredType.FIRST_USER_ID
+                    ? null
+                    : kryo.schemas().classOf(schema.id());
+            if (type != null && type.isRecord() && !RecordAnalysis.onlyStoresComponents(type)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
-/** Reports a value that the same schemas now write with other bytes. Their order does not count, because that of a hash table may vary. */
-private void reportOtherContent(StoredValue current, UittoKryo kryo) {
-VersionListener<Omission> listener = kryo.readContext().versionListener();
-if (listener != null && !equals(current) && !Arrays.equals(sortedBytes(), current.sortedBytes())) {
-listener.onOtherVersion(kryo.schemas().nameOf(classId()), false);
-}}
+    /** Reports a value that the same schemas now write with other bytes. Their order does not count, because that of a hash table may vary. */
+    private void reportOtherContent(StoredValue current, UittoKryo kryo) {
+        VersionListener<Omission> listener = kryo.readContext().versionListener();
+        if (listener != null && !equals(current) && !Arrays.equals(sortedBytes(), current.sortedBytes())) {
+            listener.onOtherVersion(kryo.schemas().nameOf(classId()), false);
+        }
+    }
 
-private byte[] sortedBytes() { byte[] sorted = bytes.clone(); Arrays.sort(sorted); return sorted; }
+    private byte[] sortedBytes() {
+        byte[] sorted = bytes.clone();
+        Arrays.sort(sorted);
+        return sorted;
+    }
 
-private enum Change {
+    private enum Change {
         NONE,
         ADDITION,
         LOSS
@@ -217,7 +231,9 @@ private enum Change {
         if (isJackson ? !before.get().areContainedIn(after.get()) : current.bytes.length < bytes.length) {
             return Change.LOSS;
         }
-        return (isJackson ? before.equals(after) : current.bytes.length == bytes.length) ? Change.NONE : Change.ADDITION;
+        return (isJackson ? before.equals(after) : current.bytes.length == bytes.length)
+                ? Change.NONE
+                : Change.ADDITION;
     }
 
     private List<String> namesIn(VersionDifferences<Omission> differences, KryoCodec codec) {

@@ -30,12 +30,13 @@ public final class RecordAnalysis {
     };
 
     private static final ClassValue<Boolean> ONLY_STORES = new ClassValue<>() {
-@Override
-protected Boolean computeValue(Class<?> type) {
-return storesArgumentsAfter("load 0;other;", type); // The call of the superclass.
-}};
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return storesArgumentsAfter("load 0;other;", type); // The call of the superclass.
+        }
+    };
 
-private RecordAnalysis() {}
+    private RecordAnalysis() {}
 
     /** Returns whether {@code type} is a record that does more with its components than validate and copy them. */
     public static boolean computesComponents(Class<?> type) {
@@ -47,16 +48,16 @@ private RecordAnalysis() {}
      * are, after any validation. Unlike {@link #computesComponents}, this notices a default value, or a copy.
      */
     public static boolean keepsComponents(Class<?> type) {
-return storesArgumentsAfter("[^=]*", type);
-}
+        return storesArgumentsAfter("[^=]*", type);
+    }
 
-/** Returns true only if the canonical constructor of a record does nothing but store its arguments, so that it modifies none of them. */
-public static boolean onlyStoresComponents(Class<?> type) {
-return ONLY_STORES.get(type);
-}
+    /** Returns true only if the canonical constructor of a record does nothing but store its arguments, so that it modifies none of them. */
+    public static boolean onlyStoresComponents(Class<?> type) {
+        return ONLY_STORES.get(type);
+    }
 
-/** @param prologue a regular expression for the output of {@link CodePrinter} before the assignments */
-private static boolean storesArgumentsAfter(String prologue, Class<?> type) {
+    /** @param prologue a regular expression for the output of {@link CodePrinter} before the assignments */
+    private static boolean storesArgumentsAfter(String prologue, Class<?> type) {
         Map<String, StringBuilder> code = new HashMap<>();
         ClassFile.visit(type, new ClassVisitor(Opcodes.ASM5) {
             @Override

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.kryo.KryoSerializable;
@@ -23,93 +24,141 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.LoopbackCluster;
 
 /** A constructor changes a value in place, and keeps its schema, its manifest and its length. */
 @Tag("thorough")
 class UndeclaredMigrationTest {
-private static final Duration TIMEOUT = Duration.ofSeconds(60);
-private static final EntityTypeKey<Deposit> KEY = EntityTypeKey.create(Deposit.class, "Wallet");
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final EntityTypeKey<Deposit> KEY = EntityTypeKey.create(Deposit.class, "Wallet");
 
-/** Stands for the release. */
-private static volatile boolean isMigrating;
+    /** Stands for the release. */
+    private static volatile boolean isMigrating;
 
-/** Only reads if {@code euros} is 0. */
-record Deposit(int euros, ActorRef<Integer> replyTo) implements KryoSerializable {}
+    /** Only reads if {@code euros} is 0. */
+    record Deposit(int euros, ActorRef<Integer> replyTo) implements KryoSerializable {}
 
-public record Wallet(int euros, List<Integer> amounts) implements KryoSerializable {
-public Wallet { if (isMigrating) { amounts.set(0, euros); } }
+    public record Wallet(int euros, List<Integer> amounts) implements KryoSerializable {
+        public Wallet {
+            if (isMigrating) {
+                amounts.set(0, euros);
+            }
+        }
 
-static Wallet of(int euros) { return new Wallet(euros, new ArrayList<>(List.of(0))); }
-}
+        static Wallet of(int euros) {
+            return new Wallet(euros, new ArrayList<>(List.of(0)));
+        }
+    }
 
-private static final class WalletBehavior extends ReplicatedBehavior<Deposit, Wallet, Wallet> {
-@Override protected Wallet emptyState() { return Wallet.of(0); }
+    private static final class WalletBehavior extends ReplicatedBehavior<Deposit, Wallet, Wallet> {
+        @Override
+        protected Wallet emptyState() {
+            return Wallet.of(0);
+        }
 
-@Override protected CommandHandler<Deposit, Wallet, Wallet> commandHandler() {
-return (state, deposit) -> deposit.euros() == 0 ? Effect().reply(deposit.replyTo(), state.amounts().get(0)) : Effect().persist(Wallet.of(deposit.euros())).thenReply(deposit.replyTo(), Wallet::euros);
-}
+        @Override
+        protected CommandHandler<Deposit, Wallet, Wallet> commandHandler() {
+            return (state, deposit) -> deposit.euros() == 0
+                    ? Effect().reply(deposit.replyTo(), state.amounts().get(0))
+                    : Effect().persist(Wallet.of(deposit.euros())).thenReply(deposit.replyTo(), Wallet::euros);
+        }
 
-@Override protected EventHandler<Wallet, Wallet> eventHandler() { return (state, event) -> event; }
-}
+        @Override
+        protected EventHandler<Wallet, Wallet> eventHandler() {
+            return (state, event) -> event;
+        }
+    }
 
-private final LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString("uitto.log.snapshot-store = uitto.snapshot-store"), "a");
+    private final LoopbackCluster cluster =
+            new LoopbackCluster(ConfigFactory.parseString("uitto.log.snapshot-store = uitto.snapshot-store"), "a");
 
-@TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
 
-@AfterEach void stop() { cluster.close(); }
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
 
-@ParameterizedTest
-@CsvSource({"false, false", "false, true", "true, false", "true, true"})
-void theStatusNamesTheClassUntilItsStatesAreConverted(boolean usesJackson, boolean hasSnapshot) {
-deploy(usesJackson, false);
-deposit(5);
-if (hasSnapshot) { snapshot(); }
-deploy(usesJackson, false);
-assertEquals(Set.of(), placesOfOldVersions());
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void theStatusNamesTheClassUntilItsStatesAreConverted(boolean usesJackson, boolean hasSnapshot) {
+        deploy(usesJackson, false);
+        deposit(5);
+        if (hasSnapshot) {
+            snapshot();
+        }
+        deploy(usesJackson, false);
+        assertEquals(Set.of(), placesOfOldVersions());
 
-deploy(usesJackson, true);
-if (usesJackson) { // The replaced value might come from a newer class, so the node takes no snapshot by itself.
-assertEquals(hasSnapshot ? Set.of(OldVersions.Place.SNAPSHOT, OldVersions.Place.EVENTS) : Set.of(OldVersions.Place.EVENTS), placesOfOldVersions());
-snapshot();
-}
-awaitSnapshot();
-assertEquals(Set.of(OldVersions.Place.EVENTS), placesOfOldVersions());
+        deploy(usesJackson, true);
+        if (usesJackson) { // The replaced value might come from a newer class, so the node takes no snapshot by itself.
+            assertEquals(
+                    hasSnapshot
+                            ? Set.of(OldVersions.Place.SNAPSHOT, OldVersions.Place.EVENTS)
+                            : Set.of(OldVersions.Place.EVENTS),
+                    placesOfOldVersions());
+            snapshot();
+        }
+        awaitSnapshot();
+        assertEquals(Set.of(OldVersions.Place.EVENTS), placesOfOldVersions());
 
-deploy(usesJackson, false);
-assertEquals(5, deposit(0));
-}
+        deploy(usesJackson, false);
+        assertEquals(5, deposit(0));
+    }
 
-private void deploy(boolean usesJackson, boolean migrates) {
-cluster.stop("a");
-isMigrating = migrates;
-String binding = "pekko.actor.serialization-bindings.\"" + Wallet.class.getName() + "\" = jackson-cbor";
-String settings = """
+    private void deploy(boolean usesJackson, boolean migrates) {
+        cluster.stop("a");
+        isMigrating = migrates;
+        String binding = "pekko.actor.serialization-bindings.\"" + Wallet.class.getName() + "\" = jackson-cbor";
+        String settings = """
                 uitto.journal { directory = "%s", segment-size = 1 MiB, reserve = 1 MiB }
                 uitto.snapshot-store.directory = "%s"
                 """.formatted(folder.resolve("journal"), folder.resolve("snapshots"));
-ClusterSharding.get(cluster.startNode("a", settings + (usesJackson ? binding : ""))).init(Entity.of(KEY, context -> new WalletBehavior()));
-deposit(0);
-}
+        ClusterSharding.get(cluster.startNode("a", settings + (usesJackson ? binding : "")))
+                .init(Entity.of(KEY, context -> new WalletBehavior()));
+        deposit(0);
+    }
 
-private int deposit(int euros) {
-return ClusterSharding.get(cluster.system("a")).entityRefFor(KEY, "anna").<Integer>ask(replyTo -> new Deposit(euros, replyTo), TIMEOUT).toCompletableFuture().join();
-}
+    private int deposit(int euros) {
+        return ClusterSharding.get(cluster.system("a"))
+                .entityRefFor(KEY, "anna")
+                .<Integer>ask(replyTo -> new Deposit(euros, replyTo), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
 
-private void snapshot() {
-operations().takeSnapshot(KEY.group(), cluster.contact("a"), TIMEOUT).toCompletableFuture().join();
-awaitSnapshot();
-}
+    private void snapshot() {
+        operations()
+                .takeSnapshot(KEY.group(), cluster.contact("a"), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+        awaitSnapshot();
+    }
 
-private void awaitSnapshot() {
-waitAtMost(TIMEOUT).until(() -> status().group(), group -> group.log().snapshot().isPresent() && group.disk().writesUnderWay() == 0 && !placesOfOldVersions().contains(OldVersions.Place.SNAPSHOT));
-}
+    private void awaitSnapshot() {
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> status().group(),
+                        group -> group.log().snapshot().isPresent()
+                                && group.disk().writesUnderWay() == 0
+                                && !placesOfOldVersions().contains(OldVersions.Place.SNAPSHOT));
+    }
 
-private Set<OldVersions.Place> placesOfOldVersions() {
-return Set.copyOf(waitAtMost(TIMEOUT).until(() -> status().oldVersions(), OldVersions::isComplete).found().stream().map(OldVersions.Use::place).toList());
-}
+    private Set<OldVersions.Place> placesOfOldVersions() {
+        return Set.copyOf(
+                waitAtMost(TIMEOUT).until(() -> status().oldVersions(), OldVersions::isComplete).found().stream()
+                        .map(OldVersions.Use::place)
+                        .toList());
+    }
 
-private ReplicaStatus status() { return operations().status(KEY.group(), cluster.contact("a"), TIMEOUT).toCompletableFuture().join(); }
+    private ReplicaStatus status() {
+        return operations()
+                .status(KEY.group(), cluster.contact("a"), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
 
-private Operations operations() { return Raft.get(cluster.system("a")).operations(); }
+    private Operations operations() {
+        return Raft.get(cluster.system("a")).operations();
+    }
 }

@@ -161,7 +161,11 @@ class ViewAvailabilityTest {
 
     @ParameterizedTest
     @CsvSource({"false, 1", "true, 1", "false, 2", "true, 2"})
-void aNodeIsNotReadyWithAFaultyViewUnlessAllHaveTheFault(boolean isOnDisk, int version) { View<Lines, String> faulty = View.of( Notebook.KEY, "initials", version,
+    void aNodeIsNotReadyWithAFaultyViewUnlessAllHaveTheFault(boolean isOnDisk, int version) {
+        View<Lines, String> faulty = View.of(
+                Notebook.KEY,
+                "initials",
+                version,
                 (id, lines) -> initials.rowsOf(id, id.equals("bert") ? new Lines(List.of("")) : lines));
         start(isOnDisk, initials);
         cluster.write(IDS, "word");

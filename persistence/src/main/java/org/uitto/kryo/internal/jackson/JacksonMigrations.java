@@ -92,18 +92,23 @@ public final class JacksonMigrations {
         }
         if (listener != null && !(hasSameSerializer && own.manifest.equals(manifest))) {
             listener.onOtherVersion(className, isNewer);
-} else if (listener != null && listener.comparesValues() && JacksonMapper.isUsedBy(own.serializer)) {
-reportUndeclaredChange(className, own.serializer, bytes, writer.apply(value), listener);
-} return Optional.empty(); }
+        } else if (listener != null && listener.comparesValues() && JacksonMapper.isUsedBy(own.serializer)) {
+            reportUndeclaredChange(className, own.serializer, bytes, writer.apply(value), listener);
+        }
+        return Optional.empty();
+    }
 
-/** Reports data that an alias or a constructor has changed. If a value is gone, a newer class may have written it. */
-private static void reportUndeclaredChange(String className, Serializer serializer, byte[] stored, byte[] current, VersionListener<?> listener) {
-if (!Arrays.equals(stored, current)) {
-JacksonProperties before = JacksonProperties.of(serializer, stored).orElseThrow();
-JacksonProperties after = JacksonProperties.of(serializer, current).orElseThrow();
-if (!before.values().equals(after.values())) {
-listener.onOtherVersion(className, !before.areContainedIn(after));
-}}}
+    /** Reports data that an alias or a constructor has changed. If a value is gone, a newer class may have written it. */
+    private static void reportUndeclaredChange(
+            String className, Serializer serializer, byte[] stored, byte[] current, VersionListener<?> listener) {
+        if (!Arrays.equals(stored, current)) {
+            JacksonProperties before = JacksonProperties.of(serializer, stored).orElseThrow();
+            JacksonProperties after = JacksonProperties.of(serializer, current).orElseThrow();
+            if (!before.values().equals(after.values())) {
+                listener.onOtherVersion(className, !before.areContainedIn(after));
+            }
+        }
+    }
 
     private void addSample(String className, String manifest, JacksonProperties before, JacksonProperties after) {
         List<String> changed = before.namesNotSharedWith(after);

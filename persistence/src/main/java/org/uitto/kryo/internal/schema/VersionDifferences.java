@@ -14,17 +14,19 @@ public final class VersionDifferences<Skipped> implements VersionListener<Skippe
     private final Set<Skipped> omissions = new LinkedHashSet<>();
     private final Set<String> classNames = new TreeSet<>();
     private boolean hasNewer;
-private boolean comparesValues;
+    private boolean comparesValues;
 
-/** Returns an instance that {@linkplain #comparesValues compares values}. */
-public static <Skipped> VersionDifferences<Skipped> comparingValues() {
-VersionDifferences<Skipped> differences = new VersionDifferences<>();
-differences.comparesValues = true;
-return differences;
-}
+    /** Returns an instance that {@linkplain #comparesValues compares values}. */
+    public static <Skipped> VersionDifferences<Skipped> comparingValues() {
+        VersionDifferences<Skipped> differences = new VersionDifferences<>();
+        differences.comparesValues = true;
+        return differences;
+    }
 
-@Override
-public boolean comparesValues() { return comparesValues; }
+    @Override
+    public boolean comparesValues() {
+        return comparesValues;
+    }
 
     @Override
     public synchronized void accept(Skipped omission) {

@@ -15,6 +15,8 @@ public interface VersionListener<Skipped> extends Consumer<Skipped> {
      */
     void onOtherVersion(String className, boolean isNewer);
 
-/** Returns whether values are compared with their stored form. That takes time, and reveals the migrations that no schema or manifest shows. */
-default boolean comparesValues() { return false; }
+    /** Returns whether values are compared with their stored form. That takes time, and reveals the migrations that no schema or manifest shows. */
+    default boolean comparesValues() {
+        return false;
+    }
 }

@@ -71,7 +71,7 @@ final class StatusJson {
                                         .put("place", StatusTable.kebabCase(use.place())))
                                 .toList())
                 .put("incompatibilities", status.release().incompatibilities())
-.put("certificate_ends", certificateExpiry)
+                .put("certificate_ends", certificateExpiry)
                 .put("version", group.version())
                 .put("agreed_version", group.configuration().version())
                 .put("peers", group.peers().stream().map(StatusJson::peer).toList());

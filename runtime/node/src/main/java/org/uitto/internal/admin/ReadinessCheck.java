@@ -64,11 +64,15 @@ public record ReadinessCheck(
             return CompletableFuture.completedFuture(List.of("No replicated actor runs on this node yet."));
         }
         List<CompletableFuture<ReplicaReadiness>> checks = own.statuses().stream()
-                .map(replica -> unlessHaltedByRelease(replica, readiness(replica)
-                        .thenCompose(found -> isStarting && found.equals(ReplicaReadiness.READY)
-                                ? ofRelease(replica)
-                                        .thenCombine(ofViews(replica), (release, views) -> release.orElse(views))
-                                : CompletableFuture.completedFuture(found)))
+                .map(replica -> unlessStoppedByRelease(
+                                replica,
+                                readiness(replica)
+                                        .thenCompose(found -> isStarting && found.equals(ReplicaReadiness.READY)
+                                                ? ofRelease(replica)
+                                                        .thenCombine(
+                                                                ofViews(replica),
+                                                                (release, views) -> release.orElse(views))
+                                                : CompletableFuture.completedFuture(found)))
                         .toCompletableFuture())
                 .toList();
         List<GroupStatus> replicas =
@@ -125,24 +129,32 @@ public record ReadinessCheck(
     }
 
     /**
- * Overrides {@code usual} if a release has halted so many voters that the group has no quorum. The other groups must stay in service, and the
- * first node of the repairing release gets a leader only after the rolling update has continued.
- */
-private CompletionStage<ReplicaReadiness> unlessHaltedByRelease(ReplicaStatus replica, CompletionStage<ReplicaReadiness> usual) {
-GroupStatus own = replica.group();
-boolean isHalted = ReleaseReadiness.isHaltedByRelease(replica);
-List<String> voters = own.configuration().voters().stream().flatMap(node -> contactOf(own, node).stream()).toList();
-if (voters.size() < 2 || !(isHalted || awaitsLeader(own))) { return usual; }
-// Started now, so that a node that is down costs only one timeout.
-CompletionStage<Long> haltedCount = StageResults.successful(voters, contact -> adminClient.status(own.group(), contact, false, timeout))
-.thenApply(replies -> replies.values().stream().filter(ReleaseReadiness::isHaltedByRelease).count());
-return usual.thenCompose(found -> !found.isMember() ? usual : haltedCount.thenApply(count -> {
-if (2 * count < voters.size() || (isHalted && count == 1)) { return found; }
-return isHalted ? new ReplicaReadiness(false, found.obstacle()) : ReplicaReadiness.READY;
-}));
-}
+     * Overrides {@code usual} if a release has stopped the whole group. The other groups must stay in service, and the first node of the
+     * repairing release may get a leader only after the rolling update has continued.
+     */
+    private CompletionStage<ReplicaReadiness> unlessStoppedByRelease(
+            ReplicaStatus replica, CompletionStage<ReplicaReadiness> usual) {
+        GroupStatus own = replica.group();
+        boolean servesNothing = ReleaseReadiness.servesNothing(replica);
+        List<String> voters = own.configuration().voters().stream()
+                .flatMap(node -> contactOf(own, node).stream())
+                .toList();
+        if (voters.size() < 2 || !(servesNothing || awaitsLeader(own))) {
+            return usual;
+        }
+        // Started now, so that a node that is down costs only one timeout.
+        CompletionStage<Boolean> isStopped = StageResults.successful(
+                        voters, contact -> adminClient.status(own.group(), contact, false, timeout))
+                .thenApply(replies ->
+                        ReleaseReadiness.hasStoppedGroup(replica, List.copyOf(replies.values()), voters.size()));
+        return usual.thenCompose(found -> {
+            ReplicaReadiness ignored =
+                    servesNothing ? new ReplicaReadiness(false, found.obstacle()) : ReplicaReadiness.READY;
+            return found.isMember() ? isStopped.thenApply(stopped -> stopped ? ignored : found) : usual;
+        });
+    }
 
-private CompletionStage<ReplicaReadiness> readiness(ReplicaStatus replica) {
+    private CompletionStage<ReplicaReadiness> readiness(ReplicaStatus replica) {
         GroupStatus own = replica.group();
         boolean hasLeader = hasLeader(own);
         if (own.trouble().isPresent()) {
@@ -204,11 +216,15 @@ private CompletionStage<ReplicaReadiness> readiness(ReplicaStatus replica) {
     }
 
     /** Returns whether {@code view} takes over the queries of a peer's view. Another version does, unless the replica serves a further one. */
-private static boolean succeeds(ViewStatus view, ViewStatus ofPeer, List<ViewStatus> own) {
-return ofPeer.name().equals(view.name()) && (ofPeer.version() == view.version() || own.stream().noneMatch(each -> each.isServed() && each.name().equals(view.name())));
-}
+    private static boolean succeeds(ViewStatus view, ViewStatus ofPeer, List<ViewStatus> own) {
+        return ofPeer.name().equals(view.name())
+                && (ofPeer.version() == view.version()
+                        || own.stream()
+                                .noneMatch(
+                                        each -> each.isServed() && each.name().equals(view.name())));
+    }
 
-private Optional<String> contactOf(GroupStatus own, NodeId member) {
+    private Optional<String> contactOf(GroupStatus own, NodeId member) {
         return own.configuration().contactOf(member).or(() -> configuredAddress.apply(member));
     }
 

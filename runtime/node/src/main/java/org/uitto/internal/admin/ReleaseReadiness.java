@@ -1,6 +1,5 @@
 package org.uitto.internal.admin;
 
-import org.uitto.role.GroupStatus.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +10,7 @@ import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.role.GroupStatus.Role;
 
 /** Decides whether a starting replica serves less than a peer, which a rolling update would stop next. A fault that they share does not count. */
 final class ReleaseReadiness {
@@ -33,12 +33,27 @@ final class ReleaseReadiness {
                         .filter(reason -> own.release().isChecking() && !checked.isEmpty()));
     }
 
-    /** Returns whether a replica has halted on data that its release cannot read or apply. */
-static boolean isHaltedByRelease(ReplicaStatus replica) {
-return replica.group().role() == Role.HALTED && replica.release().unreadableCount() > 0;
-}
+    /** Returns whether a replica has halted on data that its release cannot use, or only replicates it. */
+    static boolean servesNothing(ReplicaStatus replica) {
+        return isHaltedByRelease(replica)
+                || (replica.group().role() != Role.HALTED
+                        && replica.group().trouble().isPresent()
+                        && replica.release().skipsData());
+    }
 
-private static boolean servesMore(ReplicaStatus peer, ReplicaStatus own) {
+    /** Returns whether no voter can serve, or the halted ones prevent a quorum. A fault of {@code own} alone does not count. */
+    static boolean hasStoppedGroup(ReplicaStatus own, List<ReplicaStatus> voters, int voterCount) {
+        long haltedCount =
+                voters.stream().filter(ReleaseReadiness::isHaltedByRelease).count();
+        return voters.stream().filter(ReleaseReadiness::servesNothing).count() == voterCount
+                || (2 * haltedCount >= voterCount && haltedCount > (isHaltedByRelease(own) ? 1 : 0));
+    }
+
+    private static boolean isHaltedByRelease(ReplicaStatus replica) {
+        return replica.group().role() == Role.HALTED && replica.release().unreadableCount() > 0;
+    }
+
+    private static boolean servesMore(ReplicaStatus peer, ReplicaStatus own) {
         FailedEntities failed = peer.failedEntities();
         List<String> failedIds = failed.named().stream().map(Failure::entityId).toList();
         // A failure without an event is listed only by the replica that has used the entity.

@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import org.uitto.ReplicatedActor;
-import org.uitto.replicated.Consistency;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Operations;
 import org.uitto.Raft;
+import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityErasure;
@@ -45,6 +44,7 @@ import org.uitto.kryo.Removed;
 import org.uitto.log.NodeId;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
@@ -113,7 +113,7 @@ class ReleaseTest {
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, ActorSystem<Void>> running = new HashMap<>();
     private String store = "disk";
-private boolean hasSingleActor;
+    private boolean hasSingleActor;
 
     @TempDir
     private Path folder = Path.of("");
@@ -197,33 +197,60 @@ private boolean hasSingleActor;
     }
 
     @Tag("thorough")
-@Test
-void aReleaseThatHaltsAnActorOnAllNodesDoesNotBlockItsRepair() {
-store = "heap";
-hasSingleActor = true;
-startWithCredit(READ, "a", "b", "c");
-askSingleActor(500);
-for (String node : addresses.keySet()) {
-await(Raft.get(system(node)).<Grant, String>read("single", Consistency.linearizable(), replyTo -> new Grant(READ, replyTo), TIMEOUT));
-await(operations(node).takeSnapshot("single", addressOf(node), TIMEOUT));
-waitAtMost(TIMEOUT).until(() -> await(operations(node).status("single", addressOf(node), TIMEOUT)).group(), group -> group.log().snapshot().isPresent() && group.disk().writesUnderWay() == 0);
-}
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReleaseThatStopsAnActorOnAllNodesDoesNotBlockItsRepair(boolean hasSnapshot) {
+        store = "heap";
+        hasSingleActor = true;
+        startWithCredit(READ, "a", "b", "c");
+        askSingleActor(500);
+        for (String node : addresses.keySet()) {
+            await(Raft.get(system(node))
+                    .<Grant, String>read(
+                            "single", Consistency.linearizable(), replyTo -> new Grant(READ, replyTo), TIMEOUT));
+            if (hasSnapshot) {
+                await(operations(node).takeSnapshot("single", addressOf(node), TIMEOUT));
+                waitAtMost(TIMEOUT)
+                        .until(
+                                () -> await(operations(node).status("single", addressOf(node), TIMEOUT))
+                                        .group(),
+                                group -> group.log().snapshot().isPresent()
+                                        && group.disk().writesUnderWay() == 0);
+            }
+        }
 
-restart("c", Release.RETYPED);
-waitAtMost(TIMEOUT).until(() -> reasons("c").toString(), text -> text.contains("cannot be restored"));
-restart("b", Release.RETYPED);
-restart("a", Release.RETYPED);
-addresses.keySet().forEach(this::awaitReady);
+        Release release = hasSnapshot ? Release.RETYPED : Release.FAULTY;
+        restart("c", release);
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> reasons("c").toString(),
+                        text -> text.contains(hasSnapshot ? "cannot be read" : "faulty handler"));
+        restart("b", release);
+        awaitFailureOfSingleActor("b");
+        restart("a", release);
+        addresses.keySet().forEach(this::awaitReady);
 
-addresses.keySet().forEach(node -> deploy(node, Release.CREDIT));
-assertEquals(new Credit(1, 500).toString(), askSingleActor(READ));
-}
+        addresses.keySet().forEach(node -> deploy(node, Release.CREDIT));
+        assertEquals(new Credit(1, 500).toString(), askSingleActor(READ));
+    }
 
-private String askSingleActor(long credit) {
-return await(AskPattern.<Grant, String>ask(Raft.get(system("a")).ref(Grant.class, "single"), replyTo -> new Grant(credit, replyTo), TIMEOUT, system("a").scheduler()));
-}
+    private void awaitFailureOfSingleActor(String node) {
+        waitAtMost(TIMEOUT)
+                .until(() -> await(operations(node).status("single", addressOf(node), TIMEOUT))
+                        .group()
+                        .trouble()
+                        .isPresent());
+    }
 
-@Test
+    private String askSingleActor(long credit) {
+        return await(AskPattern.<Grant, String>ask(
+                Raft.get(system("a")).ref(Grant.class, "single"),
+                replyTo -> new Grant(credit, replyTo),
+                TIMEOUT,
+                system("a").scheduler()));
+    }
+
+    @Test
     void anUnusedFieldCanBeRolledBackAndDeployedAgain() {
         startWithCredit(0, "a");
         grant("ben", 0);
@@ -305,7 +332,9 @@ return await(AskPattern.<Grant, String>ask(Raft.get(system("a")).ref(Grant.class
                         "accounts",
                         ConfigFactory.load(ConfigFactory.parseMap(own).withFallback(config))));
         ClusterSharding.get(system(node)).init(Entity.of(KEY, context -> new AccountBehavior(release)));
-if (hasSingleActor) { Raft.get(system(node)).start(ReplicatedActor.of("single", () -> new AccountBehavior(release))); }
+        if (hasSingleActor) {
+            Raft.get(system(node)).start(ReplicatedActor.of("single", () -> new AccountBehavior(release)));
+        }
     }
 
     private List<String> reasons(String node) {

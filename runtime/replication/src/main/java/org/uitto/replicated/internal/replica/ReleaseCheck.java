@@ -13,17 +13,23 @@ import org.uitto.replicated.internal.machine.UnreadableValues;
 final class ReleaseCheck {
     private final ReplicaContext<?, ?, ?> replica;
     private boolean hasLogged;
-private UnreadableValues causeOfHalt = UnreadableValues.NONE;
+    private UnreadableValues causeOfHalt = UnreadableValues.NONE;
 
     ReleaseCheck(ReplicaContext<?, ?, ?> replica) {
         this.replica = replica;
     }
 
     /** Records that the replica halts, because its code cannot apply an entry or restore a snapshot. */
-void onUnusableData() { causeOfHalt = new UnreadableValues(1, List.of()); }
+    void onUnusableData() {
+        causeOfHalt = new UnreadableValues(1, List.of());
+    }
 
-UnreadableValues unreadable() {
-        return replica.applied.storeVersions().unreadable().plus(replica.versions.unreadableCommands()).plus(causeOfHalt);
+    UnreadableValues unreadable() {
+        return replica.applied
+                .storeVersions()
+                .unreadable()
+                .plus(replica.versions.unreadableCommands())
+                .plus(causeOfHalt);
     }
 
     private boolean isChecking() {

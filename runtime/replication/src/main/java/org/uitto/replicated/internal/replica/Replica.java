@@ -291,7 +291,9 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                         ? ""
                         : ". Is a class missing or not registered here, or does the event handler depend on more than its"
                                 + " arguments?");
-if (!isStorageFailure(cause)) { replica.release.onUnusableData(); }
+        if (!isStorageFailure(cause)) {
+            replica.release.onUnusableData();
+        }
         return fail(reason, cause);
     }
 

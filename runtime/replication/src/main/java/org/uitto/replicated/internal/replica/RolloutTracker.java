@@ -173,9 +173,11 @@ final class RolloutTracker {
         String name = system.settings().config().getString("uitto.release");
         SerializerBindings bindings = KryoCodec.get(system).bindings();
         if (name.isEmpty() && bindings.describeSetup(true).isEmpty()) {
-system.log().warn("The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/operate/releases.md.");
-}
-String text = name.isEmpty()
+            system.log()
+                    .warn(
+                            "The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/operate/releases.md.");
+        }
+        String text = name.isEmpty()
                 ? bindings.describeSetup(true)
                         .or(() -> bindings.describeSetup(false))
                         .orElseThrow()

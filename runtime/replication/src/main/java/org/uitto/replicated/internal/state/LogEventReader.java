@@ -1,13 +1,13 @@
 package org.uitto.replicated.internal.state;
 
 import com.esotericsoftware.kryo.io.Input;
-import java.util.function.BooleanSupplier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
@@ -34,12 +34,12 @@ import org.uitto.replicated.internal.session.CommandEntry;
 final class LogEventReader<Event, State> {
     private static final byte[] NO_BYTES = {};
 
-/** Comparing an event costs its serialization, so it ends after this many of one leader have shown no difference. */
-private static final int COMPARED_EVENTS = 1_000;
+    /** Comparing an event costs its serialization, so it ends after this many of one leader have shown no difference. */
+    private static final int COMPARED_EVENTS = 1_000;
 
     final ValueCodec codec;
-    final VersionListener<Omission> stateListener =
-            listener((className, isNewer) -> this.versions.onOtherStateVersion(className, isNewer), this::comparesState);
+    final VersionListener<Omission> stateListener = listener(
+            (className, isNewer) -> this.versions.onOtherStateVersion(className, isNewer), this::comparesState);
     VersionObserver versions = new VersionObserver() {};
     UnknownDataTracker skipped = new UnknownDataTracker();
 
@@ -53,11 +53,10 @@ private static final int COMPARED_EVENTS = 1_000;
     private final EntityAddressing entities;
     private final Consumer<Omission> omissionListener;
     private final Input entry = new Input();
-    private final VersionListener<Omission> eventListener =
-            listener(this::onOtherEventVersion, this::comparesEvent);
-private long eventIndex;
-private long eventTerm;
-private long eventsToCompare;
+    private final VersionListener<Omission> eventListener = listener(this::onOtherEventVersion, this::comparesEvent);
+    private long eventIndex;
+    private long eventTerm;
+    private long eventsToCompare;
 
     /** An event that is deserialized ahead of its turn, and the position after it in its entry. */
     private record Decoded<Event>(Optional<Event> event, int endPosition) {}
@@ -116,8 +115,8 @@ private long eventsToCompare;
     private Optional<Event> decode(PerTermEventSchemas writtenAs, long atIndex) throws CodecException {
         int start = entry.position();
         eventIndex = atIndex;
-eventsToCompare = writtenAs.term() == eventTerm ? eventsToCompare - 1 : COMPARED_EVENTS;
-eventTerm = writtenAs.term();
+        eventsToCompare = writtenAs.term() == eventTerm ? eventsToCompare - 1 : COMPARED_EVENTS;
+        eventTerm = writtenAs.term();
         try {
             return Optional.of((Event) codec.read(entry, writtenAs.schemas(), eventListener));
         } catch (CodecException e) {
@@ -151,18 +150,25 @@ eventTerm = writtenAs.term();
     }
 
     private void onOtherEventVersion(String className, boolean isNewer) {
-eventsToCompare = COMPARED_EVENTS;
-versions.onOtherEventVersion(className, isNewer, eventIndex);
-}
+        eventsToCompare = COMPARED_EVENTS;
+        versions.onOtherEventVersion(className, isNewer, eventIndex);
+    }
 
-private boolean comparesEvent() { return eventIndex <= replayEndsAtIndex || eventsToCompare > 0; }
+    private boolean comparesEvent() {
+        return eventIndex <= replayEndsAtIndex || eventsToCompare > 0;
+    }
 
-/** A store writes each entity again in any case, and compares that. */
-private boolean comparesState() { return machine.store() == null; }
+    /** A store writes each entity again in any case, and compares that. */
+    private boolean comparesState() {
+        return machine.store() == null;
+    }
 
-private VersionListener<Omission> listener(BiConsumer<String, Boolean> otherVersions, BooleanSupplier compares) { return new VersionListener<>() {
-@Override
-public boolean comparesValues() { return compares.getAsBoolean(); }
+    private VersionListener<Omission> listener(BiConsumer<String, Boolean> otherVersions, BooleanSupplier compares) {
+        return new VersionListener<>() {
+            @Override
+            public boolean comparesValues() {
+                return compares.getAsBoolean();
+            }
 
             @Override
             public void accept(Omission omission) {

@@ -411,9 +411,8 @@ class DurableMessagesTest {
         assertFalse(cluster.join(erasure.status(Peer.keyOf("A"), TIMEOUT)).isComplete());
     }
 
-    /** The simulated disk store fails if a replica reads an entity that it has not loaded. */
     @Test
-    void anErasureRemovesAStashedMessageWithoutReadingItsReceiver() {
+    void erasureRemovesStashedMessagesThatWereRestoredFromASnapshot() {
         cluster.startAll();
         control("B/r", "close");
         send("A/x", "B/r", "quiet secret.");

@@ -42,7 +42,7 @@ class RepairPageTest {
                                     "by-street",
                                     1,
                                     (String id, Address address) -> List.of(
-                                            View.row(Key.of(address.street().strip()))))));
+                                            View.row(Key.of("2026-12-01", address.street().strip()))))));
             move(node, "anna", "1 Hihg Street");
             String file = Files.writeString(
                             folder.resolve("anna.json"), entity(node).replace("Hihg", "High"), StandardCharsets.UTF_16)
@@ -65,6 +65,7 @@ class RepairPageTest {
                     codeIn(preview));
             entity(node, "--replace", file, "--yes", codeIn(preview));
             assertRuns(node, 0, "1 High Street", "query", "Customer", "by-street");
+            assertRuns(node, 2, "no time of day", "query", "Customer", "by-street", "--to", "2026-12-01", "09:30");
 
             Files.writeString(Path.of(file), "\uFEFF{\"street\": null}\r\n");
             assertRuns(

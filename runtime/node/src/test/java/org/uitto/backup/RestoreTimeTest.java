@@ -98,4 +98,11 @@ class RestoreTimeTest {
         assertEquals(NOW, RestoreTime.parse("Now", NOW));
         assertEquals(Instant.parse("2026-12-01T00:05:00Z"), RestoreTime.parse("Tue Dec  1 12:05:00 AM UTC 2026", NOW));
     }
+
+    @Test
+    void acceptsStandardTimeInSummerOnlyFromDate() {
+        assertThrows(IllegalArgumentException.class, () -> RestoreTime.parse("2026-07-01 12:00 CET", Instant.EPOCH));
+        assertEquals(Instant.parse("2026-01-01T11:00:00Z"), RestoreTime.parse("2026-01-01 12:00 CET", Instant.EPOCH));
+        assertEquals(Instant.parse("2026-07-01T19:00:00Z"), RestoreTime.parse("Wed Jul  1 12:00:00 MST 2026", Instant.EPOCH));
+    }
 }

@@ -1,5 +1,7 @@
 package org.uitto.settings;
 
+import java.util.stream.IntStream;
+import java.util.List;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -17,6 +19,8 @@ final class FolderName {
     /** A name up to its closing quote. A single apostrophe within a name is no quote. */
     private static final Pattern QUOTED =
             Pattern.compile("(?:.*/)?Q.*Q(?=/|$)|.*Q/.*Q(?=/|$)|Q.*".replace("Q", "['\"`\u2018\u2019\u201C\u201D]"));
+
+    private static final List<String> QUOTE_PAIRS = List.of("''", "\"\"", "``", "\u2018\u2019", "\u201C\u201D");
 
     private FolderName() {}
 
@@ -50,8 +54,8 @@ final class FolderName {
 
     /** Refuses a name whose quotes were corrected while the node's data is still in the folder with quotes. */
     static Optional<Finding> dataLeftBehind(String path, String name) {
-        return Stream.of("'%s'", "\"%s\"", "`%s`", "\u2018%s\u2019", "\u201C%s\u201D")
-                .map(quotes -> new File(quotes.replace("%s", name)))
+        return withQuotes(name)
+                .map(File::new)
                 .filter(former -> hasData(former) && !hasData(new File(name)))
                 .findFirst()
                 .map(former -> Finding.refused(
@@ -59,6 +63,28 @@ final class FolderName {
                         "this folder has no data, but " + former.getAbsolutePath()
                                 + " has, from a start with quotes in this setting. Move that folder's contents to "
                                 + name + ", or remove it."));
+    }
+
+    /** Like {@link #dataLeftBehind}, for an H2 database. */
+    static Optional<Finding> databaseLeftBehind(String path, String name) {
+        File file = new File(name + ".mv.db");
+        return withQuotes(name)
+                .map(quoted -> new File(quoted + ".mv.db"))
+                .filter(former -> former.exists() && !file.exists())
+                .findFirst()
+                .map(former -> Finding.refused(path, "this database does not exist, but " + former.getAbsolutePath()
+                        + " does, from a start with quotes in this setting. Move that file to " + file + ", or remove it."));
+    }
+
+    /** Returns {@code name} with quotes around each sequence of its folders, because a name may be composed of several settings. */
+    private static Stream<String> withQuotes(String name) {
+        List<Integer> bounds = IntStream.rangeClosed(0, name.length())
+                .filter(i -> i == 0 || i == name.length() || name.charAt(i) == '/' || name.charAt(i - 1) == '/')
+                .boxed()
+                .toList();
+        return bounds.stream().flatMap(start -> bounds.stream()
+                .filter(end -> end > start)
+                .flatMap(end -> QUOTE_PAIRS.stream().map(pair -> new StringBuilder(name).insert(end.intValue(), pair.charAt(1)).insert(start.intValue(), pair.charAt(0)).toString())));
     }
 
     private static boolean hasData(File folder) {

@@ -91,7 +91,8 @@ public final class SettingsReview {
         collectKnownPaths(ROOT, defaultValue);
         block(ROOT, settings.getObject(ROOT), defaultValue);
         if (settings.hasPath(H2_FILE)) {
-            FolderName.quotes(H2_FILE, settings.getString(H2_FILE)).ifPresent(findings::add);
+            String file = settings.getString(H2_FILE);
+            FolderName.quotes(H2_FILE, file).or(() -> FolderName.databaseLeftBehind(H2_FILE, file)).ifPresent(findings::add);
         }
         return findings;
     }

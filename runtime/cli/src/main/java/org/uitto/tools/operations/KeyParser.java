@@ -44,6 +44,7 @@ final class KeyParser {
     private static final int UNDECODABLE = 0xfffd;
 
     private static final int SAMPLED_ROWS = 100;
+    private static final String TIME_OF_DAY = "\\d\\d?:\\d\\d.*";
 
     private static final List<Kind> KINDS = List.of(
             new Kind(Boolean.class, "a boolean", text -> text.matches("true|false") ? Boolean.valueOf(text) : null),
@@ -88,7 +89,11 @@ final class KeyParser {
             }
             requireLongerKeys(parts, text);
             boolean isQuoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
-            parts.add(text.equals("null") ? null : parsePart(parts, isQuoted ? unquote(text) : text, isQuoted));
+            Object part = text.equals("null") ? null : parsePart(parts, isQuoted ? unquote(text) : text, isQuoted);
+            if (!isQuoted && parts.size() > prefix.length) {
+                requireNoSplitTime(parts, text);
+            }
+            parts.add(part);
         }
         return parts.subList(prefix.length, parts.size()).toArray();
     }
@@ -99,6 +104,17 @@ final class KeyParser {
         }
         // A key can have a year of more than four digits.
         return text.matches("[+-]\\d{4,}-.*Z") ? Instant.parse(text) : RestoreTime.parse(text, Instant.now());
+    }
+
+    /** Refuses the time of day in {@code --to 2026-12-01 23:59} if it would be compared with something else, such as a name. */
+    private void requireNoSplitTime(List<@Nullable Object> before, String text) {
+        if (text.matches(TIME_OF_DAY) && String.valueOf(before.get(before.size() - 1)).matches("\\d{4}-\\d\\d-\\d\\d")) {
+            Optional<Object> stored = firstPart(all.prefix(before.toArray()).after(new Object[1]), before.size());
+            if (stored.isPresent() && !stored.get().toString().matches(TIME_OF_DAY)) {
+                throw new IllegalArgumentException("Part " + (before.size() + 1) + " of this view's keys is no time of day, but a value such as "
+                        + stored.get() + ". Remove " + text + ", or write '\"" + text + "\"' if you mean that string.");
+            }
+        }
     }
 
     /** Refuses a part beyond the end of the nearest keys. As a bound, it would sort after the key that the user means. */

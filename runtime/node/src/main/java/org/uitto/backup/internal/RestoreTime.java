@@ -53,6 +53,10 @@ public final class RestoreTime {
             .collect(Collectors.toMap(
                     zone -> zone.substring(0, zone.length() - 3), zone -> zone.substring(zone.length() - 3)));
 
+    /** People also write these names of standard time in summer, when they mean the region's clocks. {@code date} does not. */
+    private static final Map<String, String> REGIONS = Map.of("WET", "Europe/Lisbon", "CET", "Europe/Berlin", "EET", "Europe/Helsinki",
+            "AEST", "Australia/Sydney", "EST", "America/New_York", "MST", "America/Denver");
+
     private RestoreTime() {}
 
     /** Returns whether {@code text} is a duration such as {@code 2h}, which means the past only where the future is impossible. */
@@ -71,7 +75,7 @@ public final class RestoreTime {
         }
         try {
             return date.matches()
-                    ? LocalDateTime.parse(date.group(1) + date.group(3), DATE_OUTPUT_WITHOUT_ZONE) + " " + date.group(2)
+                    ? LocalDateTime.parse(date.group(1) + date.group(3), DATE_OUTPUT_WITHOUT_ZONE) + " " + ZONE_OFFSETS.getOrDefault(date.group(2), date.group(2))
                     : spaced;
         } catch (DateTimeException e) {
             throw invalid(text, "has an invalid date, weekday or time, or no zone");
@@ -110,6 +114,10 @@ public final class RestoreTime {
             List<ZoneOffset> offsets = id.getRules().getValidOffsets(local);
             if (offsets.size() != 1) {
                 throw invalid(text, "is skipped or repeated when the clocks change, and needs an offset");
+            }
+            String region = REGIONS.get(absolute.group(3));
+            if (region != null && !ZoneId.of(region).getRules().isValidOffset(local, offsets.get(0))) {
+                throw invalid(text, "is ambiguous: it names standard time, but " + region + " has daylight saving time then");
             }
             return local.toInstant(offsets.get(0));
         } catch (DateTimeException e) {

@@ -1,10 +1,11 @@
 package org.uitto.entity.internal.rebuild;
 
+import java.util.function.IntFunction;
+import java.util.Iterator;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -64,6 +65,10 @@ final class JsonReader {
         }
         Object container = old != null && CollectionContents.of(old) != null ? old : emptyContainer(type);
         if (container != null) {
+            require(
+                    old != null || !(container instanceof TreeSet || container instanceof TreeMap),
+                    path,
+                    "JSON does not show the comparator of a new " + type.getTypeName());
             return container(json, declared, container, path);
         } else if (json instanceof Map<?, ?> fields) {
             return object(fields, classOf(fields, type, old, path), old, path);
@@ -149,7 +154,9 @@ final class JsonReader {
     }
 
     private Object array(List<?> json, DeclaredType declared, @Nullable Object old, String path) {
-        List<?> before = old instanceof Object[] objects ? Arrays.asList(objects) : List.of();
+        List<?> before = old == null
+                ? List.of()
+                : IntStream.range(0, Array.getLength(old)).mapToObj(i -> Array.get(old, i)).toList();
         @Nullable Object[] elements = elements(json, declared.argument(0, 1), before, path);
         Object array = Array.newInstance(declared.raw().getComponentType(), elements.length);
         for (int i = 0; i < elements.length; i++) {
@@ -193,33 +200,76 @@ final class JsonReader {
         return built;
     }
 
-    /** Finds the unchanged elements wherever they have moved. The others replace the remaining old ones, in order. */
     private @Nullable Object[] elements(List<?> json, DeclaredType declared, List<?> old, String path) {
+        return elements(json, declared, old, i -> path + "[" + i + "]");
+    }
+
+    /** Finds the unchanged elements wherever they have moved, and reads the others. */
+    private @Nullable Object[] elements(List<?> json, DeclaredType declared, List<?> old, IntFunction<String> paths) {
         Map<@Nullable Object, Queue<Integer>> indexes = new HashMap<>();
         for (int i = 0; i < old.size(); i++) {
             indexes.computeIfAbsent(jsonOf(old.get(i), declared), absent -> new ArrayDeque<>(1))
                     .add(i);
         }
         @Nullable Object[] elements = new Object[json.size()];
-        List<Integer> edited = new ArrayList<>();
+        Map<Integer, @Nullable Object> edited = new TreeMap<>();
         for (int i = 0; i < elements.length; i++) {
             Queue<Integer> same = indexes.get(json.get(i));
             if (same == null || same.isEmpty()) {
-                edited.add(i);
+                edited.put(i, json.get(i));
             } else {
                 elements[i] = old.get(same.remove());
             }
         }
-        List<Integer> remaining =
-                indexes.values().stream().flatMap(Queue::stream).sorted().toList();
+        Map<Integer, @Nullable Object> remaining = new TreeMap<>();
+        indexes.forEach((element, unused) -> unused.forEach(i -> remaining.put(i, element)));
+        Map<Integer, Integer> origins = originsOf(edited, remaining);
         DeclaredType type = narrowed(declared, old);
-        for (int n = 0; n < edited.size(); n++) {
-            int i = edited.get(n);
-            boolean replaces =
-                    n < remaining.size() && (remaining.size() == edited.size() || type.raw() != Object.class);
-            elements[i] = read(json.get(i), type, replaces ? old.get(remaining.get(n)) : null, path + "[" + i + "]");
+        for (int i : edited.keySet()) {
+            Integer origin = origins.get(i);
+            elements[i] = read(json.get(i), type, origin == null ? null : old.get(origin), paths.apply(i));
         }
         return elements;
+    }
+
+    /**
+     * Maps the index of each edited element to that of the old one that it replaces: the only one with which it shares a unique field value, such as
+     * an id. The rest are paired in order if their numbers are equal, and otherwise count as new.
+     */
+    private static Map<Integer, Integer> originsOf(Map<Integer, @Nullable Object> edited, Map<Integer, @Nullable Object> old) {
+        Map<Object, Integer> oldFields = uniqueFields(old);
+        Map<Integer, Set<Integer>> candidates = new TreeMap<>();
+        uniqueFields(edited).forEach((field, i) -> {
+            if (oldFields.containsKey(field)) {
+                candidates.computeIfAbsent(i, absent -> new TreeSet<>()).add(oldFields.get(field));
+            }
+        });
+        Map<Integer, Integer> origins = new HashMap<>();
+        Set<Integer> unpaired = new TreeSet<>(old.keySet());
+        candidates.forEach((i, found) -> {
+            if (found.size() == 1 && unpaired.removeAll(found)) {
+                origins.put(i, found.iterator().next());
+            }
+        });
+        if (edited.size() == old.size()) {
+            Iterator<Integer> rest = unpaired.iterator();
+            for (int i : edited.keySet()) {
+                origins.computeIfAbsent(i, absent -> rest.next());
+            }
+        }
+        return origins;
+    }
+
+    /** Returns each pair of a name and a value that only one element has, with that element's index. */
+    private static Map<Object, Integer> uniqueFields(Map<Integer, @Nullable Object> elements) {
+        Map<Object, Integer> owners = new HashMap<>();
+        elements.forEach((i, element) -> {
+            if (element instanceof Map<?, ?> fields) {
+                fields.entrySet().forEach(field -> owners.merge(field, i, (first, second) -> -1));
+            }
+        });
+        owners.values().removeIf(i -> i < 0);
+        return owners;
     }
 
     /** Returns the keys and values, alternating. */
@@ -232,11 +282,15 @@ final class JsonReader {
         List<?> values;
         @Nullable Object[] keys;
         if (json instanceof Map<?, ?> fields) {
-            Map<String, Object> byName = new HashMap<>();
+            Map<String, Object> byName = new LinkedHashMap<>();
             oldKeys.forEach(key ->
                     byName.put(key instanceof Number ? key.toString() : String.valueOf(jsonOf(key, keyType)), key));
-            names = new ArrayList<>(fields.keySet());
-            values = new ArrayList<>(fields.values());
+            // Tools sort the fields of an object, and the difference does not show their order.
+            Iterator<String> inOldOrder = byName.keySet().stream().filter(fields::containsKey).iterator();
+            names = fields.keySet().stream()
+                    .map(name -> byName.containsKey(name) ? inOldOrder.next() : name.toString())
+                    .toList();
+            values = names.stream().map(fields::get).toList();
             keys = names.stream()
                     .map(name -> byName.containsKey(name) ? byName.get(name) : scalar(name, keyType.raw(), true, path))
                     .toArray();
@@ -247,9 +301,20 @@ final class JsonReader {
         }
         DeclaredType valueType = narrowed(declared.argument(1, 2), new ArrayList<>(old.values()));
         @Nullable Object[] parts = new Object[2 * keys.length];
+        List<Integer> added = new ArrayList<>();
         for (int i = 0; i < keys.length; i++) {
             parts[2 * i] = keys[i];
-            parts[2 * i + 1] = read(values.get(i), valueType, old.get(keys[i]), path + "." + names.get(i));
+            if (old.containsKey(keys[i])) {
+                parts[2 * i + 1] = read(values.get(i), valueType, old.remove(keys[i]), path + "." + names.get(i));
+            } else {
+                added.add(i);
+            }
+        }
+        // A new key may be a corrected one. A removed value says nothing about the class of an undeclared one.
+        List<?> removed = valueType.raw() == Object.class ? List.of() : new ArrayList<>(old.values());
+        @Nullable Object[] addedValues = elements(added.stream().map(values::get).toList(), valueType, removed, n -> path + "." + names.get(added.get(n)));
+        for (int n = 0; n < addedValues.length; n++) {
+            parts[2 * added.get(n) + 1] = addedValues[n];
         }
         return parts;
     }

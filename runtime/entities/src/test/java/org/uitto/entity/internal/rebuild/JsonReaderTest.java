@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ImmutableList;
+import java.util.LinkedHashMap;
+import java.util.TreeSet;
+import java.util.SortedSet;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -148,6 +151,47 @@ class JsonReaderTest {
                 .toString();
 
         assertTrue(message.contains(problem), message);
+    }
+
+    record Attribute(String name, Object value) {}
+
+    record Product(List<Attribute> attributes, Map<String, SortedSet<String>> tags) {}
+
+    private static <T> T edited(T old, String json) {
+        @SuppressWarnings("unchecked")
+        T value = (T) Objects.requireNonNull(new JsonReader(name -> Optional.empty())
+                .read(JsonParser.parse(json.replace('\'', '"')), DeclaredType.of(old.getClass()), old, "state"));
+        return value;
+    }
+
+    @Test
+    void anEditedElementKeepsItsOwnClassesWhenOthersMove() {
+        Product old = new Product(List.of(new Attribute("a", 1), new Attribute("b", 2L)), Map.of());
+
+        assertEquals(List.of(new Attribute("b", 3L)), edited(old, "{'attributes':[{'name':'b','value':3}],'tags':{}}").attributes());
+        assertEquals(List.of(new Attribute("b", 3L), new Attribute("a", 4)),
+                edited(old, "{'attributes':[{'name':'b','value':3},{'name':'a','value':4}],'tags':{}}").attributes());
+        assertThrows(IllegalArgumentException.class, () -> edited(old, "{'attributes':[{'name':'c','value':3}],'tags':{}}"));
+        assertEquals(-0.0, edited(new double[] {-0.0, 1}, "[-0.0,2]")[0]);
+    }
+
+    @Test
+    void aCorrectedKeyKeepsItsValueAndNoComparatorIsGuessed() {
+        SortedSet<String> tags = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        Product old = new Product(List.of(), Map.of("a", tags));
+
+        assertSame(tags, edited(old, "{'attributes':[],'tags':{'b':[]}}").tags().get("b"));
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> edited(old, "{'attributes':[],'tags':{'a':[],'b':[]}}"))
+                .toString().contains("state.tags.b: JSON does not show the comparator"));
+    }
+
+    @Test
+    void sortingTheFieldsOfTheFileDoesNotReorderAMap() {
+        Map<String, Integer> old = new LinkedHashMap<>();
+        old.put("z", 1);
+        old.put("a", 2);
+
+        assertEquals("{z=1, m=4, a=3}", edited(old, "{'a':3,'m':4,'z':1}").toString());
     }
 
     @Test

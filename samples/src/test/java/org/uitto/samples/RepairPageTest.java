@@ -41,8 +41,8 @@ class RepairPageTest {
                                     Customer.KEY,
                                     "by-street",
                                     1,
-                                    (String id, Address address) -> List.of(
-                                            View.row(Key.of("2026-12-01", address.street().strip()))))));
+                                    (String id, Address address) -> List.of(View.row(Key.of(
+                                            "2026-12-01", address.street().strip()))))));
             move(node, "anna", "1 Hihg Street");
             String file = Files.writeString(
                             folder.resolve("anna.json"), entity(node).replace("Hihg", "High"), StandardCharsets.UTF_16)

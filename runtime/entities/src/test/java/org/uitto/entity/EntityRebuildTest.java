@@ -304,6 +304,13 @@ class EntityRebuildTest {
         assertTrue(assertThrows(CompletionException.class, outdated::run)
                 .toString()
                 .contains("not the same as in the preview"));
+        importEvent(0, 1, 3L);
+        assertTrue(assertThrows(CompletionException.class, () -> previewRepair("imported", Till.DUE))
+                .toString()
+                .contains("would end the import"));
+        previewRepair("imported", 20).run();
+        assertEquals(new ImportAnswer(2, Optional.empty()), importEvent(1, 2, 1L));
+        assertEquals(21, pay("imported", 0));
         previewRepair("timed", Till.DUE).run();
         waitAtMost(TIMEOUT).until(() -> pay("timed", 0) == Till.DUE + 1);
 

@@ -103,6 +103,8 @@ class RestoreTimeTest {
     void acceptsStandardTimeInSummerOnlyFromDate() {
         assertThrows(IllegalArgumentException.class, () -> RestoreTime.parse("2026-07-01 12:00 CET", Instant.EPOCH));
         assertEquals(Instant.parse("2026-01-01T11:00:00Z"), RestoreTime.parse("2026-01-01 12:00 CET", Instant.EPOCH));
-        assertEquals(Instant.parse("2026-07-01T19:00:00Z"), RestoreTime.parse("Wed Jul  1 12:00:00 MST 2026", Instant.EPOCH));
+        assertEquals(
+                Instant.parse("2026-07-01T19:00:00Z"),
+                RestoreTime.parse("Wed Jul  1 12:00:00 MST 2026", Instant.EPOCH));
     }
 }

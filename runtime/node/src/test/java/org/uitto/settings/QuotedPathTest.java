@@ -52,12 +52,17 @@ class QuotedPathTest {
 
     @Test
     void findsDataBehindQuotesAroundAPartOfTheName(@TempDir Path folder) throws IOException {
-        Files.createFile(Files.createDirectories(folder.resolve("'shop'/a/journal")).resolve("identity"));
+        Files.createFile(
+                Files.createDirectories(folder.resolve("'shop'/a/journal")).resolve("identity"));
         Files.createFile(folder.resolve("'shop'/h2.mv.db"));
         Files.createDirectories(folder.resolve("shop/a/tls"));
 
-        Map.of("uitto.data-directory", "/shop/a", "uitto-h2.file", "/shop/h2").forEach((setting, name) ->
-                assertTrue(review(setting, folder + name).stream().anyMatch(each -> each.isRefused() && each.text().contains("'shop'")), setting));
+        Map.of("uitto.data-directory", "/shop/a", "uitto-h2.file", "/shop/h2")
+                .forEach((setting, name) -> assertTrue(
+                        review(setting, folder + name).stream()
+                                .anyMatch(
+                                        each -> each.isRefused() && each.text().contains("'shop'")),
+                        setting));
     }
 
     @Test

@@ -1,14 +1,14 @@
 package org.uitto.settings;
 
-import java.util.stream.IntStream;
-import java.util.List;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -72,8 +72,11 @@ final class FolderName {
                 .map(quoted -> new File(quoted + ".mv.db"))
                 .filter(former -> former.exists() && !file.exists())
                 .findFirst()
-                .map(former -> Finding.refused(path, "this database does not exist, but " + former.getAbsolutePath()
-                        + " does, from a start with quotes in this setting. Move that file to " + file + ", or remove it."));
+                .map(former -> Finding.refused(
+                        path,
+                        "this database does not exist, but " + former.getAbsolutePath()
+                                + " does, from a start with quotes in this setting. Move that file to " + file
+                                + ", or remove it."));
     }
 
     /** Returns {@code name} with quotes around each sequence of its folders, because a name may be composed of several settings. */
@@ -82,9 +85,14 @@ final class FolderName {
                 .filter(i -> i == 0 || i == name.length() || name.charAt(i) == '/' || name.charAt(i - 1) == '/')
                 .boxed()
                 .toList();
-        return bounds.stream().flatMap(start -> bounds.stream()
-                .filter(end -> end > start)
-                .flatMap(end -> QUOTE_PAIRS.stream().map(pair -> new StringBuilder(name).insert(end.intValue(), pair.charAt(1)).insert(start.intValue(), pair.charAt(0)).toString())));
+        return bounds.stream()
+                .flatMap(start -> bounds.stream()
+                        .filter(end -> end > start)
+                        .flatMap(end -> QUOTE_PAIRS.stream()
+                                .map(pair -> new StringBuilder(name)
+                                        .insert(end.intValue(), pair.charAt(1))
+                                        .insert(start.intValue(), pair.charAt(0))
+                                        .toString())));
     }
 
     private static boolean hasData(File folder) {

@@ -92,7 +92,9 @@ public final class SettingsReview {
         block(ROOT, settings.getObject(ROOT), defaultValue);
         if (settings.hasPath(H2_FILE)) {
             String file = settings.getString(H2_FILE);
-            FolderName.quotes(H2_FILE, file).or(() -> FolderName.databaseLeftBehind(H2_FILE, file)).ifPresent(findings::add);
+            FolderName.quotes(H2_FILE, file)
+                    .or(() -> FolderName.databaseLeftBehind(H2_FILE, file))
+                    .ifPresent(findings::add);
         }
         return findings;
     }

@@ -108,11 +108,13 @@ final class KeyParser {
 
     /** Refuses the time of day in {@code --to 2026-12-01 23:59} if it would be compared with something else, such as a name. */
     private void requireNoSplitTime(List<@Nullable Object> before, String text) {
-        if (text.matches(TIME_OF_DAY) && String.valueOf(before.get(before.size() - 1)).matches("\\d{4}-\\d\\d-\\d\\d")) {
+        if (text.matches(TIME_OF_DAY)
+                && String.valueOf(before.get(before.size() - 1)).matches("\\d{4}-\\d\\d-\\d\\d")) {
             Optional<Object> stored = firstPart(all.prefix(before.toArray()).after(new Object[1]), before.size());
             if (stored.isPresent() && !stored.get().toString().matches(TIME_OF_DAY)) {
-                throw new IllegalArgumentException("Part " + (before.size() + 1) + " of this view's keys is no time of day, but a value such as "
-                        + stored.get() + ". Remove " + text + ", or write '\"" + text + "\"' if you mean that string.");
+                throw new IllegalArgumentException("Part " + (before.size() + 1)
+                        + " of this view's keys is no time of day, but a value such as " + stored.get() + ". Remove "
+                        + text + ", or write '\"" + text + "\"' if you mean that string.");
             }
         }
     }

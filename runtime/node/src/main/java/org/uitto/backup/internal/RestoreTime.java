@@ -54,8 +54,19 @@ public final class RestoreTime {
                     zone -> zone.substring(0, zone.length() - 3), zone -> zone.substring(zone.length() - 3)));
 
     /** People also write these names of standard time in summer, when they mean the region's clocks. {@code date} does not. */
-    private static final Map<String, String> REGIONS = Map.of("WET", "Europe/Lisbon", "CET", "Europe/Berlin", "EET", "Europe/Helsinki",
-            "AEST", "Australia/Sydney", "EST", "America/New_York", "MST", "America/Denver");
+    private static final Map<String, String> REGIONS = Map.of(
+            "WET",
+            "Europe/Lisbon",
+            "CET",
+            "Europe/Berlin",
+            "EET",
+            "Europe/Helsinki",
+            "AEST",
+            "Australia/Sydney",
+            "EST",
+            "America/New_York",
+            "MST",
+            "America/Denver");
 
     private RestoreTime() {}
 
@@ -75,7 +86,8 @@ public final class RestoreTime {
         }
         try {
             return date.matches()
-                    ? LocalDateTime.parse(date.group(1) + date.group(3), DATE_OUTPUT_WITHOUT_ZONE) + " " + ZONE_OFFSETS.getOrDefault(date.group(2), date.group(2))
+                    ? LocalDateTime.parse(date.group(1) + date.group(3), DATE_OUTPUT_WITHOUT_ZONE) + " "
+                            + ZONE_OFFSETS.getOrDefault(date.group(2), date.group(2))
                     : spaced;
         } catch (DateTimeException e) {
             throw invalid(text, "has an invalid date, weekday or time, or no zone");
@@ -117,7 +129,8 @@ public final class RestoreTime {
             }
             String region = REGIONS.get(absolute.group(3));
             if (region != null && !ZoneId.of(region).getRules().isValidOffset(local, offsets.get(0))) {
-                throw invalid(text, "is ambiguous: it names standard time, but " + region + " has daylight saving time then");
+                throw invalid(
+                        text, "is ambiguous: it names standard time, but " + region + " has daylight saving time then");
             }
             return local.toInstant(offsets.get(0));
         } catch (DateTimeException e) {

@@ -1,12 +1,11 @@
 package org.uitto.entity.internal.rebuild;
 
-import java.util.function.IntFunction;
-import java.util.Iterator;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +156,9 @@ final class JsonReader {
     private Object array(List<?> json, DeclaredType declared, @Nullable Object old, String path) {
         List<?> before = old == null
                 ? List.of()
-                : IntStream.range(0, Array.getLength(old)).mapToObj(i -> Array.get(old, i)).toList();
+                : IntStream.range(0, Array.getLength(old))
+                        .mapToObj(i -> Array.get(old, i))
+                        .toList();
         @Nullable Object[] elements = elements(json, declared.argument(0, 1), before, path);
         Object array = Array.newInstance(declared.raw().getComponentType(), elements.length);
         for (int i = 0; i < elements.length; i++) {
@@ -236,7 +238,8 @@ final class JsonReader {
      * Maps the index of each edited element to that of the old one that it replaces: the only one with which it shares a unique field value, such as
      * an id. The rest are paired in order if their numbers are equal, and otherwise count as new.
      */
-    private static Map<Integer, Integer> originsOf(Map<Integer, @Nullable Object> edited, Map<Integer, @Nullable Object> old) {
+    private static Map<Integer, Integer> originsOf(
+            Map<Integer, @Nullable Object> edited, Map<Integer, @Nullable Object> old) {
         Map<Object, Integer> oldFields = uniqueFields(old);
         Map<Integer, Set<Integer>> candidates = new TreeMap<>();
         uniqueFields(edited).forEach((field, i) -> {
@@ -286,7 +289,8 @@ final class JsonReader {
             oldKeys.forEach(key ->
                     byName.put(key instanceof Number ? key.toString() : String.valueOf(jsonOf(key, keyType)), key));
             // Tools sort the fields of an object, and the difference does not show their order.
-            Iterator<String> inOldOrder = byName.keySet().stream().filter(fields::containsKey).iterator();
+            Iterator<String> inOldOrder =
+                    byName.keySet().stream().filter(fields::containsKey).iterator();
             names = fields.keySet().stream()
                     .map(name -> byName.containsKey(name) ? inOldOrder.next() : name.toString())
                     .toList();
@@ -312,7 +316,12 @@ final class JsonReader {
         }
         // A new key may be a corrected one. A removed value says nothing about the class of an undeclared one.
         List<?> removed = valueType.raw() == Object.class ? List.of() : new ArrayList<>(old.values());
-        @Nullable Object[] addedValues = elements(added.stream().map(values::get).toList(), valueType, removed, n -> path + "." + names.get(added.get(n)));
+        @Nullable
+        Object[] addedValues = elements(
+                added.stream().map(values::get).toList(),
+                valueType,
+                removed,
+                n -> path + "." + names.get(added.get(n)));
         for (int n = 0; n < addedValues.length; n++) {
             parts[2 * added.get(n) + 1] = addedValues[n];
         }

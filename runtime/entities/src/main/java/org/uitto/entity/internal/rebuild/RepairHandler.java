@@ -20,6 +20,7 @@ import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
+import org.uitto.entity.internal.storage.ImportOffset;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
@@ -66,7 +67,8 @@ public final class RepairHandler<Command> {
             return reply(repair, Status.REFUSED, "it does not exist");
         }
         try {
-            return previewOrCommit(repair, record);
+            ImportOffset offset = entities.importOf(rebuilds.key.sliceOf(repair.entityId()), repair.entityId());
+            return previewOrCommit(repair, record, offset != null && !offset.isClosed());
         } catch (IllegalArgumentException | KryoSerializationException e) {
             return reply(repair, Status.REFUSED, String.valueOf(e.getMessage()));
         } catch (Throwable e) {
@@ -79,15 +81,15 @@ public final class RepairHandler<Command> {
         return rebuilds.effects.reply(repair.replyTo(), new RepairReply(status, text, List.of(), ""));
     }
 
-    private Effect<EntityEvent, EntityTable> previewOrCommit(Repair<Command> repair, EntityRecord record)
-            throws KryoSerializationException {
+    private Effect<EntityEvent, EntityTable> previewOrCommit(
+            Repair<Command> repair, EntityRecord record, boolean isImportOpen) throws KryoSerializationException {
         String id = repair.entityId();
         String code = codeOf(repair, record);
         require(
                 repair.code().orElse(code).equals(code),
                 "the entity or the requested change is not the same as in the preview. Look at the difference again");
         Plan plan = repair.json().isPresent()
-                ? replacement(id, record, repair.json().get())
+                ? replacement(id, record, repair.json().get(), isImportOpen)
                 : new Plan(
                         List.of("- state: "
                                 + InspectionHandler.lastGoodJson(record, codec).orElse("(cannot be shown)")),
@@ -130,7 +132,8 @@ public final class RepairHandler<Command> {
     }
 
     @SuppressWarnings("unchecked") // The class of the state is checked.
-    private Plan replacement(String id, EntityRecord record, String json) throws KryoSerializationException {
+    private Plan replacement(String id, EntityRecord record, String json, boolean isImportOpen)
+            throws KryoSerializationException {
         var behavior = (ReplicatedBehavior<Command, Object, Object>) rebuilds.behaviors.apply(id);
         require(
                 RecoveryPolicy.of(behavior, context.system().settings().config()) != RecoveryPolicy.ALWAYS,
@@ -165,6 +168,10 @@ public final class RepairHandler<Command> {
                         RebuildHandler.runningTimes(record),
                         state,
                         context.clock().getAsLong());
+        require(
+                !isImportOpen || times.length == 0 || RebuildHandler.runningTimes(record).length > 0,
+                "it has only imported events, and this state would start its first timer, whose event would end the import."
+                        + " Call EntityImport.finish() first; if you have, correct the entity with a command");
         EntityEvent replaced = RebuiltState.event(id, lastSequenceNr(record), serialized);
         return new Plan(
                 difference,

@@ -6,20 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ImmutableList;
-import java.util.LinkedHashMap;
-import java.util.TreeSet;
-import java.util.SortedSet;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,10 +168,15 @@ class JsonReaderTest {
     void anEditedElementKeepsItsOwnClassesWhenOthersMove() {
         Product old = new Product(List.of(new Attribute("a", 1), new Attribute("b", 2L)), Map.of());
 
-        assertEquals(List.of(new Attribute("b", 3L)), edited(old, "{'attributes':[{'name':'b','value':3}],'tags':{}}").attributes());
-        assertEquals(List.of(new Attribute("b", 3L), new Attribute("a", 4)),
-                edited(old, "{'attributes':[{'name':'b','value':3},{'name':'a','value':4}],'tags':{}}").attributes());
-        assertThrows(IllegalArgumentException.class, () -> edited(old, "{'attributes':[{'name':'c','value':3}],'tags':{}}"));
+        assertEquals(
+                List.of(new Attribute("b", 3L)),
+                edited(old, "{'attributes':[{'name':'b','value':3}],'tags':{}}").attributes());
+        assertEquals(
+                List.of(new Attribute("b", 3L), new Attribute("a", 4)),
+                edited(old, "{'attributes':[{'name':'b','value':3},{'name':'a','value':4}],'tags':{}}")
+                        .attributes());
+        assertThrows(
+                IllegalArgumentException.class, () -> edited(old, "{'attributes':[{'name':'c','value':3}],'tags':{}}"));
         assertEquals(-0.0, edited(new double[] {-0.0, 1}, "[-0.0,2]")[0]);
     }
 
@@ -181,8 +186,10 @@ class JsonReaderTest {
         Product old = new Product(List.of(), Map.of("a", tags));
 
         assertSame(tags, edited(old, "{'attributes':[],'tags':{'b':[]}}").tags().get("b"));
-        assertTrue(assertThrows(IllegalArgumentException.class, () -> edited(old, "{'attributes':[],'tags':{'a':[],'b':[]}}"))
-                .toString().contains("state.tags.b: JSON does not show the comparator"));
+        assertTrue(assertThrows(
+                        IllegalArgumentException.class, () -> edited(old, "{'attributes':[],'tags':{'a':[],'b':[]}}"))
+                .toString()
+                .contains("state.tags.b: JSON does not show the comparator"));
     }
 
     @Test

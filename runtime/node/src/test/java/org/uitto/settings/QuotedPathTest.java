@@ -65,6 +65,19 @@ class QuotedPathTest {
                         setting));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"uitto.data-directory", "uitto.backup.location"})
+    void namesTheSettingFirstAlsoIfItComesFromTheEnvironment(String setting) {
+        Config defaults =
+                ConfigFactory.parseMap(Map.of(setting, "'/srv/shop'")).withFallback(ConfigFactory.defaultReference());
+
+        Finding first =
+                SettingsReview.of(NodeConfig.complete(defaults), defaults).get(0);
+
+        assertEquals(setting, first.path());
+        assertTrue(first.isRefused());
+    }
+
     @Test
     void keepsUsingAnExistingFolder(@TempDir Path folder) throws IOException {
         Files.createDirectories(folder.resolve("'shop'/journal"));

@@ -11,6 +11,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,7 @@ public final class SettingsReview {
             "uitto.log.journal", "uitto.journal.directory",
             "uitto.log.snapshot-store", "uitto.snapshot-store.directory");
 
+    private static final Set<String> LOCATIONS = Set.of("uitto.backup.location", "uitto.backup.restore-from");
     private static final String H2_FILE = "uitto-h2.file";
 
     private final Config settings;
@@ -96,6 +98,8 @@ public final class SettingsReview {
                     .or(() -> FolderName.databaseLeftBehind(H2_FILE, file))
                     .ifPresent(findings::add);
         }
+        // Other folders are derived from it, so their errors would name a setting that the user has not written.
+        findings.sort(Comparator.comparing(finding -> !finding.path().equals("uitto.data-directory")));
         return findings;
     }
 
@@ -120,10 +124,16 @@ public final class SettingsReview {
             ConfigValue value = entry.getValue();
             ConfigValue defaultValue = defaultBlock.get(entry.getKey());
             boolean isLeftOpen = value.valueType() == ConfigValueType.NULL || OPEN_BLOCKS.contains(inner);
-            if (!isLeftOpen && !value.equals(defaultValue)) {
+            if (!isLeftOpen && (!value.equals(defaultValue) || mayNameFolder(inner, value))) {
                 setting(inner, value, Optional.ofNullable(defaultValue), isPekkoSetting(path, entry.getKey()));
             }
         }
+    }
+
+    /** The defaults include system properties and environment variables, so a folder is checked even if it equals its default. */
+    private static boolean mayNameFolder(String path, ConfigValue value) {
+        return value instanceof ConfigObject
+                || ((path.endsWith("directory") || LOCATIONS.contains(path)) && !"".equals(value.unwrapped()));
     }
 
     private void setting(String path, ConfigValue value, Optional<ConfigValue> defaultValue, boolean isPekkoSetting) {
@@ -166,7 +176,7 @@ public final class SettingsReview {
                     .ifPresent(findings::add);
         } else if (path.endsWith("-directory") && !settings.getString(path).isEmpty()) {
             FolderName.problem(path, settings.getString(path)).ifPresent(findings::add);
-        } else if (path.equals("uitto.backup.location") || path.equals("uitto.backup.restore-from")) {
+        } else if (LOCATIONS.contains(path)) {
             FolderName.problemOfLocation(path, settings.getString(path)).ifPresent(findings::add);
         } else if (defaultValue.valueType() == ConfigValueType.NUMBER) {
             checkReadable(path, "not a number. Write a value such as " + example + ".", () -> settings.getDouble(path));

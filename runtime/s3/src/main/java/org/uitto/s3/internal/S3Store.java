@@ -314,11 +314,15 @@ public final class S3Store implements ObjectStore {
                             .range("bytes=" + offset + "-" + (offset + length - 1))
                             .overrideConfiguration(timeoutFor(length)),
                     (response, input) -> {
-                        byte[] bytes = input.readNBytes(length);
-                        if (response.contentLength() != null && response.contentLength() != bytes.length) {
-                            throw RetryableException.create("the response has ended early");
+                        try {
+                            byte[] bytes = input.readNBytes(length);
+                            if (response.contentLength() != null && response.contentLength() != bytes.length) {
+                                throw RetryableException.create("the response has another length than requested");
+                            }
+                            return bytes;
+                        } catch (IOException e) {
+                            throw RetryableException.create("the response has ended early", e);
                         }
-                        return bytes;
                     });
         } catch (NoSuchKeyException e) {
             throw new NoSuchFileException(location + "/" + name);

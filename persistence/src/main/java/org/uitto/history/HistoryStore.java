@@ -19,8 +19,6 @@ import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.uitto.history.HistoryNotice.Added;
 import org.uitto.history.HistoryNotice.Opened;
 import org.uitto.log.GroupId;
@@ -36,7 +34,6 @@ import org.uitto.log.store.internal.LogJournalActor;
  */
 @InternalApi
 public final class HistoryStore extends LogJournalActor {
-    private static final Logger LOG = LoggerFactory.getLogger(HistoryStore.class);
     private static final long MAX_CHECK_MILLIS = Duration.ofHours(1).toMillis();
 
     /**
@@ -264,22 +261,22 @@ public final class HistoryStore extends LogJournalActor {
         deletedTo = 0;
         purges.forEach(each -> each.deleted().completeExceptionally(failure.cause()));
         purges.clear();
-        LOG.warn("Failed to delete expired events of history {}", persistenceId(), failure.cause());
+        journalLog().warning(failure.cause(), "Failed to delete expired events of history {}", persistenceId());
     }
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
-        LOG.error("Failed to open event history {}", persistenceId(), cause);
+        journalLog().error(cause, "Failed to open event history {}", persistenceId());
     }
 
     @Override
     public void onPersistFailure(Throwable cause, Object event, long seqNr) {
-        LOG.error("Failed to write to event history {}", persistenceId(), cause);
+        journalLog().error(cause, "Failed to write to event history {}", persistenceId());
     }
 
     @Override
     public void onPersistRejected(Throwable cause, Object event, long seqNr) {
-        LOG.error("Failed to write to event history {}", persistenceId(), cause);
+        journalLog().error(cause, "Failed to write to event history {}", persistenceId());
         getContext().stop(getSelf());
     }
 }

@@ -15,8 +15,6 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.uitto.history.HistoryStore.HistorySetup;
 import org.uitto.log.store.internal.LogJournalActor;
 
@@ -64,8 +62,6 @@ public final class RewritableHistory extends LogJournalActor {
     private static final int EVENT_BYTES = 2 + 2 * Long.BYTES;
 
     private static final byte VERSION = 1;
-
-    private static final Logger LOG = LoggerFactory.getLogger(RewritableHistory.class);
 
     private final HistorySetup setup;
     private final Consumer<HistoryNotice> owner;
@@ -195,7 +191,7 @@ public final class RewritableHistory extends LogJournalActor {
 
     @Override
     public void onPersistRejected(Throwable cause, Object event, long seqNr) {
-        LOG.error("Failed to write to event history {}", persistenceId(), cause);
+        journalLog().error(cause, "Failed to write to event history {}", persistenceId());
         getContext().stop(getSelf());
     }
 

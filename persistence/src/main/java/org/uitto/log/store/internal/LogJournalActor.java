@@ -1,5 +1,7 @@
 package org.uitto.log.store.internal;
 
+import org.apache.pekko.event.Logging;
+import org.apache.pekko.event.LoggingAdapter;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -8,6 +10,11 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 public abstract class LogJournalActor extends AbstractPersistentActor {
     /** The last event of a log whose entity type or actor is being retired. It belongs to protocol version 5. */
     protected static final String RETIREMENT_MARKER = "retired";
+
+    /** Returns the logger for failures of the journal. It is Pekko's, which a simulation turns off because it injects such failures. */
+    protected final LoggingAdapter journalLog() {
+        return Logging.getLogger(getContext().getSystem(), this);
+    }
 
     @Override
     public String journalPluginId() {

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.event.Logging;
 import org.jspecify.annotations.Nullable;
 import org.uitto.history.EventPage;
 import org.uitto.history.HistoryNotice;
@@ -69,7 +70,8 @@ final class StoredPages {
     }
 
     private void onTerminated() {
-        context.getLog()
+        // Pekko's logger, which a simulation turns off because it injects such failures.
+        Logging.getLogger(context.getSystem().classicSystem(), StoredPages.class)
                 .error(
                         "Event retention for {} is interrupted because its journal failed. Retrying in {} s.",
                         setup.persistenceId(),

@@ -39,7 +39,7 @@ class LeaseReadTest {
     private static final long SEEDS = 12;
 
     /** One of these seeds detects a lease that is too long. */
-    private static final int FIRST_SEEDS = 4;
+    private static final int FIRST_SEEDS = 5;
 
     /** One run of a seed. */
     private static final class Run {

@@ -33,7 +33,7 @@ class RequestAuthorizationTest {
     private static final String OPERATOR = """
         KeeperMessage.GetEntries KeeperMessage.GetExtent KeeperMessage.GetPiece
         MessageCommand.Discard
-        RebuildCommand.Export RebuildCommand.Inspect
+        RebuildCommand.Export RebuildCommand.Inspect RebuildCommand.Repair
         Fence RecoveryMessage.BeginAgain RecoveryMessage.Identify RecoveryMessage.JoinAnew
         RegistryMessage.Update
         ReplicaInput.ChangeMembers

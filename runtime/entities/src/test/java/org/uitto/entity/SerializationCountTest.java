@@ -63,6 +63,8 @@ class SerializationCountTest {
     void aLeaderSerializesEachEventAndLocalReplyOnceAndKeepsItsStatesActive() throws Exception {
         String settings = Playlist.bindingTo("jackson-cbor")
                 + """
+                # The proxy would read the replies to repeated commands again.
+                uitto.proxy { resend-after = 50 s, give-up-after = 60 s }
                 pekko.actor.serializers.counting = "%s"
                 pekko.actor.serialization-bindings { "%s" = counting, "%s" = counting, "%s" = counting }
                 """.formatted(

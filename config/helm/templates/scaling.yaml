@@ -39,7 +39,8 @@ spec:
         - name: retire
           image: {{ default .Values.image .Values.cli.image | toJson }}
           command: {{ toJson .Values.cli.command }}
-          args: [nodes, retire, --from, {{ .Release.Name }}-{{ .Values.replicas }}, --config, /etc/uitto/node.conf]
+          # The default timeout is too short for a TLS handshake with a tenth of a core.
+          args: [nodes, retire, --from, {{ .Release.Name }}-{{ .Values.replicas }}, --timeout, "20", --config, /etc/uitto/node.conf]
           {{- include "uitto.env" $job | nindent 10 }}
             {{- if not $isEdited }}
             - { name: UITTO_DEPLOYED, value: /etc/deployed }

@@ -40,6 +40,7 @@ import org.uitto.node.NodeHub;
 import org.uitto.node.NodeHub.HubSetup;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
@@ -69,6 +70,7 @@ final class ReplicaFactory {
     private final ActorRef<NodeHub.Message> hub;
     private final ActorRef<StartPermitter.Message> startPermitter;
     private final ComparisonBudget comparisons;
+    private final CheckBudget checks;
     private final ClusterVersion clusterVersion;
     private final LogBudget logBudget;
     private final LeaderSearch search;
@@ -107,6 +109,7 @@ final class ReplicaFactory {
                 "uitto-turns");
         this.comparisons = new ComparisonBudget(
                 settings.comparisonInterval(), settings.raft().quiesceAfter(), environment::nanoTime);
+        this.checks = new CheckBudget(() -> environment.nanoTime() / 1_000_000);
         this.logBudget = new LogBudget(system, hosted);
         this.search = new LeaderSearch(admin, proxies::contactsOf);
         this.clusterVersion = new ClusterVersion(
@@ -272,7 +275,7 @@ final class ReplicaFactory {
                     this::raft,
                     DispatcherSelector.fromConfig(settings.raftDispatcher()),
                     environment.clock()::millis,
-                    new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons),
+                    new ConsistencyCheckSetup(group, own.toString(), toReplicasOf(group), comparisons, checks),
                     events.retention(group, contacts::all),
                     environment.stores(),
                     version,

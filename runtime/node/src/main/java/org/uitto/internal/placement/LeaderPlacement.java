@@ -52,8 +52,8 @@ public final class LeaderPlacement {
     private final Map<GroupId, Integer> rotation;
     private final Map<GroupId, History> histories = new HashMap<>();
 
-    /** The last seen voters of the groups whose leaders are assigned round-robin. */
-    private final Map<GroupId, Set<NodeId>> roundRobinVoters = new HashMap<>();
+    /** The last seen voters of the groups whose leaders are assigned round-robin, by entity type. */
+    private final Map<String, Map<GroupId, Set<NodeId>>> roundRobinVoters = new HashMap<>();
 
     /**
      * @param preferred the preferred leader of each group; may grow concurrently
@@ -74,7 +74,9 @@ public final class LeaderPlacement {
     /** Returns the node to which leadership of the group should be transferred now, if any. */
     Optional<NodeId> successor(GroupStatus status, long nowNanos) {
         if (rotation.containsKey(status.group())) {
-            roundRobinVoters.put(status.group(), status.configuration().voters());
+            roundRobinVoters
+                    .computeIfAbsent(typeOf(status.group()), type -> new HashMap<>())
+                    .put(status.group(), status.configuration().voters());
         }
         History history = histories.computeIfAbsent(status.group(), added -> new History());
         if (status.role() != Role.LEADER) {
@@ -152,9 +154,8 @@ public final class LeaderPlacement {
      */
     private Optional<NodeId> roundRobinLeader(GroupStatus status) {
         List<NodeId> voters = List.copyOf(status.configuration().voters());
-        boolean areSpread = roundRobinVoters.entrySet().stream()
-                .anyMatch(other -> typeOf(other.getKey()).equals(typeOf(status.group()))
-                        && !other.getValue().equals(status.configuration().voters()));
+        boolean areSpread = roundRobinVoters.getOrDefault(typeOf(status.group()), Map.of()).values().stream()
+                .anyMatch(other -> !other.equals(status.configuration().voters()));
         return Optional.ofNullable(rotation.get(status.group()))
                 .filter(turn -> !areSpread)
                 .map(turn -> voters.get(Math.floorMod(turn, voters.size())));

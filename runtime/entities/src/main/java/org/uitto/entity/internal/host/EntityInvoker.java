@@ -48,7 +48,7 @@ final class EntityInvoker<Command> {
         this.groupCount = groupCount;
 
         this.roundTrips =
-                new EventAndStateRoundTripCheck(context.system(), true, context.clock(), context.protocolVersion());
+                new EventAndStateRoundTripCheck(context.system(), true, context.checks(), context.protocolVersion());
     }
 
     void onLeadership(@Nullable ActivationHandler<Command> ofTerm) {

@@ -2,7 +2,6 @@ package org.uitto.replicated.internal.codec;
 
 import java.util.List;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +14,12 @@ public final class EventAndStateRoundTripCheck {
      * Creates a check that has seen no class yet.
      *
      * @param isPayload whether the values are embedded in Uitto's own, as those of entities are
-     * @param clock milliseconds
      * @param protocolVersion that of the group, which limits the classes of a state long before a snapshot needs them
      */
     public EventAndStateRoundTripCheck(
-            ActorSystem<?> system, boolean isPayload, LongSupplier clock, IntSupplier protocolVersion) {
-        this.events = new RoundTripCheck("event", system, isPayload, clock);
-        this.states = new RoundTripCheck("state", system, isPayload, clock, protocolVersion);
+            ActorSystem<?> system, boolean isPayload, CheckBudget budget, IntSupplier protocolVersion) {
+        this.events = new RoundTripCheck("event", system, isPayload, budget);
+        this.states = new RoundTripCheck("state", system, isPayload, budget, protocolVersion);
     }
 
     /**

@@ -32,15 +32,15 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
  * Checks that the values of one role (the events, the states or the replies of a group) are read back as they were written.
  *
  * <p>Every value is scanned for classes that are new at their place, and is serialized, deserialized and compared if it has one.
- * Scans of large collections, and checks of values without a new class, are paid from a budget of 0.1 % of the elapsed time. Costs
- * are estimated, not measured, so that a simulation stays deterministic.
+ * Scans of large collections, and checks of values without a new class, are paid from the node's {@link CheckBudget}.
  *
  * <p>What the budget pays for never rejects a value, and only logs what it finds. A change of an event or a reply by a serializer that the
  * application has chosen is accepted with a warning. Not thread-safe.
  */
 public final class RoundTripCheck {
-    private static final long BUDGET_NANOS_PER_MILLI = 1_000;
-    private static final long MAX_CREDIT_NANOS = 100_000_000;
+    /** Scans may use the budget this far in advance. */
+    private static final long MAX_ADVANCE_MILLIS = 50_000;
+
     private static final long SCAN_NANOS_PER_ELEMENT = 20;
     private static final long CHECK_NANOS_PER_OBJECT = 250;
 
@@ -83,7 +83,7 @@ public final class RoundTripCheck {
     private final String role;
     private final ActorSystem<?> system;
     private final boolean isPayload;
-    private final LongSupplier clock;
+    private final CheckBudget.Account account;
     private final IntSupplier protocolVersion;
     private final KryoCodec kryo;
     private final RoundTripCandidateFinder requiredSites;
@@ -95,29 +95,33 @@ public final class RoundTripCheck {
     private final int maxObjects;
     private final ChosenSerializers chosen;
     private @Nullable ValueCodec codec;
-    private long creditNanos = MAX_CREDIT_NANOS;
-    private long polledAtMillis = Long.MAX_VALUE;
+    private long pauseMillis;
     private int valuesUntilPoll;
 
     /**
-     * Creates a check that has seen no class yet.
+     * Creates a check that has seen no class yet, and has a budget of its own.
      *
      * @param role "event", "state" or "reply", for messages
      * @param isPayload whether the values are embedded in Uitto's own, as those of entities are; a Kryo id then overrides a binding
      * @param clock milliseconds
      */
     public RoundTripCheck(String role, ActorSystem<?> system, boolean isPayload, LongSupplier clock) {
-        this(role, system, isPayload, clock, () -> ProtocolVersion.PRESENT);
+        this(role, system, isPayload, new CheckBudget(clock));
+    }
+
+    /** Creates a check that shares the {@code budget} of a node. */
+    public RoundTripCheck(String role, ActorSystem<?> system, boolean isPayload, CheckBudget budget) {
+        this(role, system, isPayload, budget, () -> ProtocolVersion.PRESENT);
     }
 
     /** Creates a check that also rejects the classes which a group cannot store with its {@code protocolVersion}. */
     RoundTripCheck(
-            String role, ActorSystem<?> system, boolean isPayload, LongSupplier clock, IntSupplier protocolVersion) {
+            String role, ActorSystem<?> system, boolean isPayload, CheckBudget budget, IntSupplier protocolVersion) {
         this.protocolVersion = protocolVersion;
         this.role = role;
         this.system = system;
         this.isPayload = isPayload;
-        this.clock = clock;
+        this.account = budget.newAccount();
         this.kryo = KryoCodec.get(system);
         this.requiredSites = newFinder(role, kryo);
         this.sampledSites = newFinder(role, kryo);
@@ -150,7 +154,7 @@ public final class RoundTripCheck {
             if (needsCheck(value, requiredSites)) {
                 check(value, requiredSites, true);
             } else {
-                sample(value, !isSuspect && visited >= FREE_ELEMENTS && creditNanos > 0, isSampled);
+                sample(value, !isSuspect && visited >= FREE_ELEMENTS && pauseMillis < MAX_ADVANCE_MILLIS, isSampled);
             }
             hasPassed = true;
             return requiredSites.isDue();
@@ -163,14 +167,17 @@ public final class RoundTripCheck {
         return sites.isDue() || (sites.hasWatchedClass() && chosen.boundTo(value) == null);
     }
 
-    /** Adds the credit earned since the last call, and returns whether there is a surplus for a sample. */
+    /** Returns whether the budget allows a sample. */
     private boolean poll() {
-        long nowMillis = clock.getAsLong();
-        long elapsedMillis = nowMillis > polledAtMillis ? Math.min(nowMillis - polledAtMillis, Integer.MAX_VALUE) : 0;
-        polledAtMillis = nowMillis;
-        creditNanos = Math.min(MAX_CREDIT_NANOS, creditNanos + elapsedMillis * BUDGET_NANOS_PER_MILLI);
-        valuesUntilPoll = elapsedMillis > 0 ? 0 : VALUES_PER_POLL;
-        return creditNanos == MAX_CREDIT_NANOS;
+        long earlierMillis = pauseMillis;
+        pauseMillis = account.pauseMillis();
+        valuesUntilPoll = pauseMillis > 0 && pauseMillis == earlierMillis ? VALUES_PER_POLL : 0;
+        return pauseMillis == 0;
+    }
+
+    private void charge(long costNanos) {
+        account.charge(costNanos);
+        pauseMillis = account.pauseMillis();
     }
 
     private void sample(Object value, boolean scans, boolean isSampled) {
@@ -179,7 +186,7 @@ public final class RoundTripCheck {
         }
         try {
             if (scans) {
-                creditNanos -= sampledSites.scan(value, MAX_ELEMENTS) * SCAN_NANOS_PER_ELEMENT;
+                charge(sampledSites.scan(value, MAX_ELEMENTS) * SCAN_NANOS_PER_ELEMENT);
             }
             boolean isDue = needsCheck(value, sampledSites);
             if (isDue || isSampled) {
@@ -209,7 +216,7 @@ public final class RoundTripCheck {
         int max = isDue ? maxObjects : Math.min(maxObjects, MAX_SAMPLED_OBJECTS);
         int size = ValueSize.estimate(value, max);
         if (!isDue) {
-            creditNanos -= CHECK_NANOS + size * CHECK_NANOS_PER_OBJECT;
+            charge(CHECK_NANOS + size * CHECK_NANOS_PER_OBJECT);
         }
         if (size <= max
                 || sites.isTooDeep()

@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.codec;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -13,21 +12,20 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
  * very large state, nor one that an earlier version accepted. Used by the replica's thread; the serialization runs on another.
  */
 public final class StateSerializabilityCheck {
-    /** At 100 MB/s, one probe per this many bytes and millisecond takes 0.1 % of a core. */
-    private static final long BYTES_PER_MILLI_OF_PAUSE = 100;
+    /** A probe runs code that is rarely compiled, on another thread, which costs far more than a small state. */
+    private static final long PROBE_NANOS = 2_000_000;
 
-    private static final long MIN_PAUSE_MILLIS = 1_000;
+    private static final long NANOS_PER_BYTE = 20;
 
     private final ActorSystem<?> system;
-    private final LongSupplier clock;
+    private final CheckBudget.Account account;
     private long probedIndex = -1;
-    private volatile long nextAtMillis = Long.MIN_VALUE;
+    private volatile boolean isRunning;
     private volatile @Nullable String failure;
 
-    /** @param clock milliseconds */
-    public StateSerializabilityCheck(ActorSystem<?> system, LongSupplier clock) {
+    public StateSerializabilityCheck(ActorSystem<?> system, CheckBudget budget) {
         this.system = system;
-        this.clock = clock;
+        this.account = budget.newAccount();
     }
 
     /** Returns why no snapshot can be taken, according to the latest probe or snapshot. */
@@ -43,12 +41,11 @@ public final class StateSerializabilityCheck {
 
     /** Serializes the state at {@code index} and discards the bytes, unless that index was probed or the last probe is too recent. */
     public void startIfDue(long index, Object state, boolean isOfAnySize, Executor executor) {
-        long nowMillis = clock.getAsLong();
-        if (index == probedIndex || nowMillis < nextAtMillis) {
+        if (index == probedIndex || isRunning || account.pauseMillis() > 0) {
             return;
         }
         probedIndex = index;
-        nextAtMillis = Long.MAX_VALUE;
+        isRunning = true;
         executor.execute(() -> {
             AtomicLong lengthBytes = new AtomicLong();
             try {
@@ -57,7 +54,8 @@ public final class StateSerializabilityCheck {
             } catch (CodecException e) {
                 record(Optional.of(String.valueOf(e.getMessage())));
             } finally {
-                nextAtMillis = nowMillis + Math.max(MIN_PAUSE_MILLIS, lengthBytes.get() / BYTES_PER_MILLI_OF_PAUSE);
+                account.charge(PROBE_NANOS + lengthBytes.get() * NANOS_PER_BYTE);
+                isRunning = false;
             }
         });
     }

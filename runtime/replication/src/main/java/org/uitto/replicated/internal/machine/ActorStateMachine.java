@@ -43,7 +43,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         this.behavior = own;
         this.runner = HandlerRunner.ofActor(own, guard, false);
         State emptyState = runner.emptyState();
-        this.roundTrips = new EventAndStateRoundTripCheck(system, false, context.clock(), context.protocolVersion());
+        this.roundTrips = new EventAndStateRoundTripCheck(system, false, context.checks(), context.protocolVersion());
         this.growth = new GrowthCheck(own, system);
         this.code = new CodeChecksum(
                 emptyState == null ? List.of(own.getClass()) : List.of(own.getClass(), emptyState.getClass()));

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.codec.CheckBudget;
 
 /**
  * What a replica provides to its {@link StateMachine}.
@@ -24,6 +25,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 public record StateMachineContext(
         ActorSystem<?> system,
         LongSupplier clock,
+        CheckBudget checks,
         IntSupplier protocolVersion,
         BooleanSupplier isMemoryFull,
         BooleanSupplier hasMemoryReserve,
@@ -36,6 +38,7 @@ public record StateMachineContext(
         return new StateMachineContext(
                 system,
                 clock,
+                new CheckBudget(clock),
                 () -> ProtocolVersion.PRESENT,
                 () -> false,
                 () -> true,
@@ -61,6 +64,7 @@ public record StateMachineContext(
         return new StateMachineContext(
                 system,
                 clock,
+                checks,
                 protocolVersion,
                 isMemoryFull,
                 hasMemoryReserve,

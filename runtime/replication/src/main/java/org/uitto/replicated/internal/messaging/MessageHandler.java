@@ -69,7 +69,7 @@ final class MessageHandler {
         this.administration = new MessageAdministration(context, relay, dispatcher);
         this.eraser = new MessageEraser(context, dispatcher);
         this.stashes = new StashedMessages(context, dispatcher);
-        this.roundTrips = new RoundTripCheck("message", context.machine.system(), true, context.machine.clock());
+        this.roundTrips = new RoundTripCheck("message", context.machine.system(), true, context.machine.checks());
         this.payloads = StoredValue.reader(context.codec);
         this.unregister = MessageBacklogs.register(
                 context.machine.system(),

@@ -20,6 +20,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.OldVersions.Use;
+import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.events.EventVersions;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.UnreadableValues;
@@ -41,6 +42,11 @@ final class OldVersionTracker implements VersionObserver {
     /** After a check of stored values, the next waits this long for each pause that it has made. */
     private static final long REST_MILLIS_PER_STEP = 500;
 
+    /** The budget delays a check only within these limits, because an operator relies on a recent result. */
+    private static final long MIN_BUDGET_PAUSE_MILLIS = 2_000;
+
+    private static final long MAX_BUDGET_PAUSE_MILLIS = 60_000;
+
     private final ActorContext<ReplicaInput> context;
     private final CommittedState<?, ?> applied;
     private final Snapshotter snapshots;
@@ -48,6 +54,7 @@ final class OldVersionTracker implements VersionObserver {
     private final RolloutTracker rollout;
     private final GroupMemoryLimit memory;
     private final ClassVersions classes;
+    private final CheckBudget.Account account;
 
     /** For each class, the lowest index of a snapshot that has no old state of it. */
     private final Map<String, Long> replacedAtIndex = new HashMap<>();
@@ -73,7 +80,9 @@ final class OldVersionTracker implements VersionObserver {
             CommittedState<?, ?> applied,
             Snapshotter snapshots,
             RolloutTracker rollout,
-            GroupMemoryLimit memory) {
+            GroupMemoryLimit memory,
+            CheckBudget budget) {
+        this.account = budget.newAccount();
         this.rollout = rollout;
         this.memory = memory;
         this.classes = KryoCodec.get(context.getSystem()).versions();
@@ -225,6 +234,7 @@ final class OldVersionTracker implements VersionObserver {
         if (isFinished) {
             running = null;
             finished = check;
+            restMillis = Math.max(restMillis, budgetPauseMillisAfter(check));
             isResting = restMillis > 0;
             if (isResting) {
                 after(Duration.ofMillis(restMillis), () -> isResting = false);
@@ -233,6 +243,14 @@ final class OldVersionTracker implements VersionObserver {
             restMillis += REST_MILLIS_PER_STEP;
             after(STEP_PAUSE, () -> step(check));
         }
+    }
+
+    private long budgetPauseMillisAfter(StoredValueCheck check) {
+        if (account.pauseMillis() < MAX_BUDGET_PAUSE_MILLIS) {
+            account.charge(check.costNanos());
+        }
+        long pauseMillis = account.pauseMillis();
+        return pauseMillis < MIN_BUDGET_PAUSE_MILLIS ? 0 : Math.min(pauseMillis, MAX_BUDGET_PAUSE_MILLIS);
     }
 
     private void readEvents() {

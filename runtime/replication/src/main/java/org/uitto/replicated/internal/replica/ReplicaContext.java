@@ -110,6 +110,7 @@ final class ReplicaContext<Command, Event, State> {
                 new StateMachineContext(
                         system,
                         setup.clock(),
+                        peers.checks(),
                         setup.version()::get,
                         memory::isReached,
                         memory::hasReserve,
@@ -149,7 +150,7 @@ final class ReplicaContext<Command, Event, State> {
                 actor,
                 events::whenRetained,
                 raft::tell,
-                setup.clock(),
+                peers.checks(),
                 setup.folders());
         this.exchange = new SnapshotExchange(self, peers, snapshots, system.ignoreRef(), raft::tell);
         this.repair = new StateRepair(self, peers, snapshots, exchange, actor, raft::tell);
@@ -160,7 +161,7 @@ final class ReplicaContext<Command, Event, State> {
                 new StateComparison(self, peers, this::requestRaftStatus, repair, rollout::onReport, applied, actor);
         this.outdatedLeader = new OldVersionLeaderStepDown(self, applied, raft, actor);
         this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, OperatorAccess.get(system));
-        this.versions = new OldVersionTracker(actor, applied, snapshots, rollout, memory);
+        this.versions = new OldVersionTracker(actor, applied, snapshots, rollout, memory, peers.checks());
         applied.observeVersions(versions);
         this.statuses = new StatusReporter<>(
                 actor, this::requestRaftStatus, applied, snapshots, repair, outdatedLeader, memory, versions, release);

@@ -31,6 +31,8 @@ final class StoredValueCheck {
     /** The number of bytes that each value counts in addition to its length. */
     private static final int BYTES_PER_VALUE = 256;
 
+    private static final long NANOS_PER_VALUE = 2_000;
+
     final Set<Use> found = new HashSet<>();
     final long index;
     final long term;
@@ -47,6 +49,7 @@ final class StoredValueCheck {
     private Iterator<byte[]> keyedCommands = Collections.emptyIterator();
     private @Nullable RowKey nextKey;
     private @Nullable CompletableFuture<StoredReplies.Page> keyPage;
+    private long valueCount;
 
     StoredValueCheck(CommittedState<?, ?> applied, ValueCodec codec) {
         this.applied = applied;
@@ -66,6 +69,11 @@ final class StoredValueCheck {
     /** Only the latest state may be read from the disk store. */
     private Rows rows() {
         return StoredValues.rowsOf(applied.state());
+    }
+
+    /** Returns the estimated CPU time so far. */
+    long costNanos() {
+        return valueCount * NANOS_PER_VALUE;
     }
 
     boolean hasCheckedCommands() {
@@ -126,6 +134,7 @@ final class StoredValueCheck {
     }
 
     private void add(List<String> classNames, Place place) {
+        valueCount++;
         classNames.forEach(name -> found.add(new Use(name, place)));
     }
 }

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -22,6 +21,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.SnapshotDraft;
 import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.codec.StateSerializabilityCheck;
 import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -109,7 +109,7 @@ public final class Snapshotter {
             ActorContext<ReplicaInput> context,
             LongFunction<CompletableFuture<Void>> whenCompactable,
             Consumer<SnapshotTaken> raft,
-            LongSupplier clock,
+            CheckBudget checks,
             SnapshotFolders folders) {
         this.folders = folders;
         this.self = self;
@@ -118,7 +118,7 @@ public final class Snapshotter {
         this.context = context;
         this.whenCompactable = whenCompactable;
         this.raft = raft;
-        this.probe = new StateSerializabilityCheck(context.getSystem(), clock);
+        this.probe = new StateSerializabilityCheck(context.getSystem(), checks);
     }
 
     /**

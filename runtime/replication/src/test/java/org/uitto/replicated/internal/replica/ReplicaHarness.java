@@ -25,6 +25,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.log.store.SnapshotBytes;
+import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
@@ -105,7 +106,8 @@ public final class ReplicaHarness implements AutoCloseable {
                         new GroupId("none"),
                         "",
                         (to, message) -> {},
-                        new ComparisonBudget(Duration.ZERO, Duration.ZERO, () -> 0)));
+                        new ComparisonBudget(Duration.ZERO, Duration.ZERO, () -> 0),
+                        new CheckBudget(() -> 0)));
     }
 
     ReplicaHarness(ReplicaSettings settings, ConsistencyCheckSetup comparing) throws Exception {

@@ -24,6 +24,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.Statuses;
+import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -67,7 +68,11 @@ class StateRepairTest {
     void start() throws Exception {
         ComparisonBudget budget = new ComparisonBudget(Duration.ofSeconds(10), Duration.ofSeconds(2), () -> 0);
         ConsistencyCheckSetup comparing = new ConsistencyCheckSetup(
-                new GroupId("words"), HERE.contact(), (to, message) -> sent.add(new Sent(to, message)), budget);
+                new GroupId("words"),
+                HERE.contact(),
+                (to, message) -> sent.add(new Sent(to, message)),
+                budget,
+                new CheckBudget(() -> 0));
         harness = new ReplicaHarness(ReplicaHarness.DEFAULT_SETTINGS, comparing);
         harness.committed(harness.entryOf(1, "wrong"));
     }

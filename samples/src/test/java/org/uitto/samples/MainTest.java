@@ -48,6 +48,7 @@ class MainTest {
                 "messages",
                 "erase",
                 "retire",
+                "unique",
                 "rebuild",
                 "entity",
                 "count",

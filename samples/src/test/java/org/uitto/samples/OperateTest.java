@@ -87,6 +87,7 @@ class OperateTest {
                         "messages",
                         "erase",
                         "retire",
+                        "unique",
                         "rebuild",
                         "entity",
                         "count",

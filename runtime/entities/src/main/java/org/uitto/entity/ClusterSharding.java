@@ -24,6 +24,7 @@ import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.ViewReader;
+import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
@@ -186,6 +187,16 @@ public final class ClusterSharding implements Extension {
         return router.ask(
                 timeout,
                 (layout, remaining) -> new EntityIdPager(router.node(), typeKey, layout, remaining).page(after, limit));
+    }
+
+    /**
+     * Returns the id of the entity that has {@code key}; empty if none has. The read is linearizable. Works on nodes and clients.
+     *
+     * @return fails with {@code ReplicationException.UniqueUnavailable} if the index is not complete within half of the timeout, and with
+     *     {@code DuplicateKey} if several entities had the key before the constraint was added
+     */
+    public CompletionStage<Optional<String>> lookup(Unique<?> constraint, Key key, Duration timeout) {
+        return new UniqueClient(groupsOf(constraint.typeKey()), constraint.typeKey()).lookup(constraint, key, timeout);
     }
 
     /** Returns the query for all rows of a view, which the nodes must have in {@link Entity#withViews}. Works on nodes and clients. */

@@ -32,12 +32,14 @@ import org.uitto.replicated.ReplicatedBehavior;
 public final class Entity<Command, E> {
     private static final String GROUPS = "uitto.entities.groups";
     private static final int MAX_GROUPS = 128;
+    private static final int MAX_CONSTRAINTS = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(Entity.class);
 
     private final EntityTypeKey<Command> typeKey;
     private final Function<EntityContext<Command>, ? extends Behavior<Command>> factory;
     private final List<View<?, ?>> views;
+    private final List<Unique<?>> constraints;
     private final List<String> ignoredOptions;
     private final AtomicBoolean isInspected = new AtomicBoolean();
 
@@ -53,12 +55,19 @@ public final class Entity<Command, E> {
             EntityTypeKey<Command> typeKey,
             Function<EntityContext<Command>, ? extends Behavior<Command>> factory,
             List<View<?, ?>> views,
+            List<Unique<?>> constraints,
             List<String> ignoredOptions,
             OptionalInt groups,
             @Nullable String exampleId,
             @Nullable ShardingMessageExtractor<E, Command> extractor,
             Optional<Command> stopMessage,
             Optional<ClusterShardingSettings> settings) {
+        if (!constraints.isEmpty() && groups.orElse(1) > 1) {
+            throw new IllegalArgumentException(
+                    "Entity type " + typeKey.name() + " cannot have " + groups.getAsInt()
+                            + " groups and a unique constraint, because one leader must see all keys. See \"Split types\" in docs/guide/unique-keys.md.");
+        }
+        this.constraints = constraints;
         this.stopMessage = stopMessage;
         this.settings = settings;
         this.typeKey = typeKey;
@@ -84,6 +93,7 @@ public final class Entity<Command, E> {
                 factory,
                 List.of(),
                 List.of(),
+                List.of(),
                 OptionalInt.empty(),
                 null,
                 null,
@@ -107,6 +117,7 @@ public final class Entity<Command, E> {
                 typeKey,
                 factory,
                 views,
+                constraints,
                 ignoredOptions,
                 OptionalInt.of(count),
                 exampleId,
@@ -122,14 +133,32 @@ public final class Entity<Command, E> {
     public Entity<Command, E> withExampleId(String entityId) {
         ShardingEnvelope.checkId(entityId);
         return new Entity<>(
-                typeKey, factory, views, ignoredOptions, groups, entityId, extractor, stopMessage, settings);
+                typeKey,
+                factory,
+                views,
+                constraints,
+                ignoredOptions,
+                groups,
+                entityId,
+                extractor,
+                stopMessage,
+                settings);
     }
 
     /** Returns a copy for which {@link ClusterSharding#init} returns a reference that accepts the messages of {@code newExtractor}. */
     public <Envelope> Entity<Command, Envelope> withMessageExtractor(
             ShardingMessageExtractor<Envelope, Command> newExtractor) {
         return new Entity<>(
-                typeKey, factory, views, ignoredOptions, groups, exampleId, newExtractor, stopMessage, settings);
+                typeKey,
+                factory,
+                views,
+                constraints,
+                ignoredOptions,
+                groups,
+                exampleId,
+                newExtractor,
+                stopMessage,
+                settings);
     }
 
     /**
@@ -153,12 +182,53 @@ public final class Entity<Command, E> {
                 typeKey,
                 factory,
                 List.copyOf(all),
+                constraints,
                 ignoredOptions,
                 groups,
                 exampleId,
                 extractor,
                 stopMessage,
                 settings);
+    }
+
+    /**
+     * Returns a copy that also has these unique constraints, up to 16 in all. The type then has one group, whatever {@code uitto.entities.groups}
+     * is, and cannot be split. Needs protocol version 6. A rolling update may add a constraint or raise its version; before one that removes
+     * it, run {@code uitto unique TYPE --allow-removal NAME}. A client needs none here.
+     *
+     * @throws IllegalArgumentException if a constraint belongs to another entity type, two have the same name and version, or
+     *     {@link #withGroups} has set several groups
+     */
+    public Entity<Command, E> withUnique(Unique<?>... more) {
+        List<Unique<?>> all = new ArrayList<>(constraints);
+        for (Unique<?> added : more) {
+            if (!added.typeKey().equals(typeKey)) {
+                throw new IllegalArgumentException("Entity type " + typeKey.name() + " cannot have " + added + ".");
+            } else if (all.stream()
+                    .anyMatch(each -> each.name().equals(added.name()) && each.version() == added.version())) {
+                throw new IllegalArgumentException(
+                        "The constraints already include " + added + ". Give one of the two another name.");
+            } else if (all.size() == MAX_CONSTRAINTS) {
+                throw new IllegalArgumentException("Entity type " + typeKey.name() + " cannot have more than "
+                        + MAX_CONSTRAINTS + " unique constraints.");
+            }
+            all.add(added);
+        }
+        return new Entity<>(
+                typeKey,
+                factory,
+                views,
+                List.copyOf(all),
+                ignoredOptions,
+                groups,
+                exampleId,
+                extractor,
+                stopMessage,
+                settings);
+    }
+
+    boolean hasConstraints() {
+        return !constraints.isEmpty();
     }
 
     Optional<ShardingMessageExtractor<E, Command>> extractor() {
@@ -168,13 +238,31 @@ public final class Entity<Command, E> {
     /** Returns a copy whose entities receive {@code message} when they are passivated, and then stop themselves. */
     public Entity<Command, E> withStopMessage(Command message) {
         return new Entity<>(
-                typeKey, factory, views, ignoredOptions, groups, exampleId, extractor, Optional.of(message), settings);
+                typeKey,
+                factory,
+                views,
+                constraints,
+                ignoredOptions,
+                groups,
+                exampleId,
+                extractor,
+                Optional.of(message),
+                settings);
     }
 
     /** Returns a copy with {@code own} in place of the configured settings. */
     public Entity<Command, E> withSettings(ClusterShardingSettings own) {
         return new Entity<>(
-                typeKey, factory, views, ignoredOptions, groups, exampleId, extractor, stopMessage, Optional.of(own));
+                typeKey,
+                factory,
+                views,
+                constraints,
+                ignoredOptions,
+                groups,
+                exampleId,
+                extractor,
+                stopMessage,
+                Optional.of(own));
     }
 
     /** Has no effect, because all members host all entities. Exists for source compatibility with Pekko. */
@@ -193,7 +281,8 @@ public final class Entity<Command, E> {
     private Entity<Command, E> ignoring(String option) {
         List<String> all = new ArrayList<>(ignoredOptions);
         all.add(option);
-        return new Entity<>(typeKey, factory, views, all, groups, exampleId, extractor, stopMessage, settings);
+        return new Entity<>(
+                typeKey, factory, views, constraints, all, groups, exampleId, extractor, stopMessage, settings);
     }
 
     EntityTypeKey<Command> typeKey() {
@@ -206,7 +295,7 @@ public final class Entity<Command, E> {
      * @throws ConfigurationException if the setting is invalid
      */
     int groups(Config settings) {
-        int count = groups.orElseGet(() -> settings.getInt(GROUPS));
+        int count = groups.orElseGet(() -> hasConstraints() ? 1 : settings.getInt(GROUPS));
         if (count < 1 || count > MAX_GROUPS) {
             throw new ConfigurationException(groupCountOrigin(settings) + ": " + count
                     + " is invalid. An entity type has 1 to " + MAX_GROUPS + " groups; 1 is the default.");
@@ -219,7 +308,10 @@ public final class Entity<Command, E> {
         String where = settings.getValue(GROUPS).origin().description();
         return groups.isPresent()
                 ? "Entity.withGroups"
-                : GROUPS + " (" + (where.startsWith("reference.conf") ? "not set, this is the default" : where) + ")";
+                : hasConstraints()
+                        ? "Entity.withUnique"
+                        : GROUPS + " (" + (where.startsWith("reference.conf") ? "not set, this is the default" : where)
+                                + ")";
     }
 
     /**
@@ -258,6 +350,7 @@ public final class Entity<Command, E> {
                 settings.orElseGet(() -> ClusterShardingSettings.create(system)).forEntities(stopMessage),
                 inspector,
                 views,
+                constraints,
                 setup);
     }
 

@@ -13,6 +13,7 @@ import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.rebuild.HistoryPosition;
 import org.uitto.entity.internal.rebuild.RebuildClient;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.unique.UniqueClient;
 
 /**
  * Shows the stored state and the events of an entity as JSON; see {@code docs/guide/rebuild.md}. Where the nodes require operator certificates,
@@ -39,6 +40,16 @@ public final class EntityInspection {
     @InternalApi
     public static EntityExport exportOf(ActorSystem<?> system, EntityTypeKey<?> typeKey) {
         return new EntityExport(ClusterSharding.get(system).groupsOf(typeKey), typeKey);
+    }
+
+    /**
+     * Returns the client for the unique constraints of a type. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public static UniqueClient constraintsOf(ActorSystem<?> system, EntityTypeKey<?> typeKey) {
+        return new UniqueClient(ClusterSharding.get(system).groupsOf(typeKey), typeKey);
     }
 
     /**

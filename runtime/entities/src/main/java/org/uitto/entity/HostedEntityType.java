@@ -94,7 +94,7 @@ final class HostedEntityType<Command> {
                         onLeadership.andThen(coordinator::onLeadership),
                         handovers,
                         splitStateOf(0),
-                        autoSplitter.usageOf(0),
+                        entity.hasConstraints() ? null : autoSplitter.usageOf(0),
                         new EntityHistory(router, key, layout, 0)));
         running.clear();
         startOthers();

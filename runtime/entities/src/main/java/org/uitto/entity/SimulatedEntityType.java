@@ -23,6 +23,7 @@ import org.uitto.entity.internal.routing.ViewReader;
 import org.uitto.entity.internal.split.SplitRequest;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -113,6 +114,11 @@ public final class SimulatedEntityType<Command> {
     /** Like {@link EntityInspection#repairs}. */
     public RebuildClient repairs() {
         return new RebuildClient(router, entity.typeKey());
+    }
+
+    /** Like {@link EntityInspection#constraintsOf}. */
+    public UniqueClient constraints() {
+        return new UniqueClient(router, entity.typeKey());
     }
 
     /** Starts hosting the type, like {@link ClusterSharding#init}. */

@@ -1,11 +1,20 @@
 package org.uitto.scaladsl;
 
+import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.util.Timeout;
 import org.uitto.entity.ClusterSharding.ShardCommand;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
 import org.uitto.entity.View;
+import scala.Option;
+import scala.concurrent.ExecutionContext;
+import scala.concurrent.Future;
+import scala.jdk.javaapi.FutureConverters;
+import scala.jdk.javaapi.OptionConverters;
 
 /** The entry point to entities for Scala. Thread-safe. */
 public final class ClusterSharding {
@@ -36,6 +45,13 @@ public final class ClusterSharding {
     /** Returns the query for all rows of a view; see {@link Views}. */
     public <Value> Views.Query<Value> query(View<?, Value> view) {
         return new Views.Query<>(delegate.query(view));
+    }
+
+    /** Returns the id of the entity that has a key; see {@link Uniques} and {@link org.uitto.entity.ClusterSharding#lookup}. */
+    public Future<Option<String>> lookup(Unique<?> constraint, Key key, Timeout timeout) {
+        return FutureConverters.asScala(delegate.lookup(
+                        constraint, key, Duration.ofNanos(timeout.duration().toNanos())))
+                .map(OptionConverters::toScala, ExecutionContext.parasitic$.MODULE$);
     }
 
     /** Returns the Java API, which also counts, lists, reads and deletes entities. */

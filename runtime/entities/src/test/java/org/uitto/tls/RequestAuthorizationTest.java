@@ -38,6 +38,7 @@ class RequestAuthorizationTest {
         RegistryMessage.Update
         ReplicaInput.ChangeMembers
         RetirementMessage.Retire
+            UniqueCommand.AllowRemoval UniqueCommand.Inspect
         """;
 
     /** These need an operator's certificate only to remove messages. */
@@ -61,6 +62,7 @@ class RequestAuthorizationTest {
         ReplicaInput.ReadBatch ReplicaInput.RequestTransfer ReplicaInput.TakeSnapshot
         SplitCommand.CountSlices SplitCommand.EraseMoved SplitCommand.GetLayout SplitCommand.GetSlices
         SplitCommand.ListSlices SplitCommand.MoveSlices SplitCommand.ReleaseSlices SplitCommand.UpdateSplit
+            UniqueCommand.Lookup
             ViewRequest
         """;
 

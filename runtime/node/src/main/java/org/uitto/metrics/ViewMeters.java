@@ -24,10 +24,9 @@ final class ViewMeters {
     }
 
     void changed(String group, List<ViewStatus> views) {
-        if (!views.isEmpty()) {
-            byGroup.put(group, views);
-            views.forEach(view -> series.computeIfAbsent(Labels.of(view), this::register));
-        } else if (byGroup.remove(group) != null) {
+        List<ViewStatus> before = views.isEmpty() ? byGroup.remove(group) : byGroup.put(group, views);
+        views.forEach(view -> series.computeIfAbsent(Labels.of(view), this::register));
+        if (before != null && !before.equals(views)) {
             Map.copyOf(series).forEach((labels, meters) -> {
                 if (statusesOf(labels).findAny().isEmpty()) {
                     series.remove(labels);

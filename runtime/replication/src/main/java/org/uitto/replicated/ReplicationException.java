@@ -195,4 +195,35 @@ public abstract sealed class ReplicationException extends RuntimeException {
             return isBuilding;
         }
     }
+
+    /**
+     * The command would have given its entity a key that another has in a unique constraint. It had no effect. A lookup fails with it for a key
+     * that several entities had before the constraint. The message contains neither the key nor its owner.
+     */
+    public static final class DuplicateKey extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        private final String constraint;
+
+        /** Creates the exception. */
+        public DuplicateKey(String message, String constraint) {
+            super(message);
+            this.constraint = constraint;
+        }
+
+        /** Returns the name of the constraint. */
+        public String constraint() {
+            return constraint;
+        }
+    }
+
+    /** A unique constraint cannot be checked at present, for example because its index is being built. The command had no effect. */
+    public static final class UniqueUnavailable extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        /** Creates the exception. */
+        public UniqueUnavailable(String message) {
+            super(message);
+        }
+    }
 }

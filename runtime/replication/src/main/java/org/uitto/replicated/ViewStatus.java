@@ -3,7 +3,7 @@ package org.uitto.replicated;
 import java.util.Optional;
 
 /**
- * The status of one view in one replica of an entity group.
+ * The status of one view, or of the index of a {@linkplain #isUnique unique constraint}, in one replica of an entity group.
  *
  * @param builtPercent the share of the group's slices whose rows are built, from 0 to 100. The view serves queries only at 100
  * @param problem what an operator or a developer has to correct, if anything
@@ -11,9 +11,17 @@ import java.util.Optional;
  */
 public record ViewStatus(
         String entityType, String name, int version, int builtPercent, Optional<String> problem, boolean isRebuilding) {
+    /** What precedes the name of a unique constraint. The name of a view has no colon. */
+    public static final String UNIQUE_PREFIX = "unique:";
+
     /** Creates the status of a view that is not being rebuilt. */
     public ViewStatus(String entityType, String name, int version, int builtPercent, Optional<String> problem) {
         this(entityType, name, version, builtPercent, problem, false);
+    }
+
+    /** Returns whether this is the status of a unique constraint. */
+    public boolean isUnique() {
+        return name.startsWith(UNIQUE_PREFIX);
     }
 
     /** Returns whether the replica serves queries of the view. */
@@ -23,7 +31,8 @@ public record ViewStatus(
 
     /** Returns a description for operators and callers. */
     public String text() {
-        return "view " + name + " (version " + version + ") of " + entityType + " "
+        return (isUnique() ? "unique constraint " + name.substring(UNIQUE_PREFIX.length()) : "view " + name)
+                + " (version " + version + ") of " + entityType + " "
                 + problem.orElse(builtPercent < 100 ? "is being built: " + builtPercent + " %" : "is ready");
     }
 }

@@ -56,6 +56,9 @@ final class NotebookCluster extends SimulatedCluster {
     /** The views that each node gets at its next start. */
     final Map<NodeId, View<?, ?>[]> views = new HashMap<>();
 
+    /** Likewise for the unique constraints. */
+    final Map<NodeId, Unique<?>[]> constraints = new HashMap<>();
+
     /** Whether a node hosts the type from its next start on. */
     boolean hostsType = true;
 
@@ -116,6 +119,7 @@ final class NotebookCluster extends SimulatedCluster {
                                             context.getEntityId(),
                                             faults.getOrDefault(machine, Notebook.Fault.NONE),
                                             process.system().ignoreRef()))
+                            .withUnique(constraints.getOrDefault(machine, new Unique<?>[0]))
                             .withViews(views.getOrDefault(machine, new View<?, ?>[0])));
             types.put(machine, type);
             if (hostsType && !machine.equals(CLIENT)) {

@@ -27,6 +27,7 @@ import org.uitto.tools.operations.SplitCommand;
 import org.uitto.tools.operations.StatusCommand;
 import org.uitto.tools.operations.TopCommand;
 import org.uitto.tools.operations.TransferCommand;
+import org.uitto.tools.operations.UniqueKeysCommand;
 import org.uitto.tools.operations.UpgradeCommand;
 import picocli.CommandLine.Command;
 
@@ -86,6 +87,10 @@ public final class OperatorCommand extends RootCommand implements ApplicationSet
                 .add("ids", IdsCommand.class, "List the ids of the entities of a type")
                 .add("query", QueryCommand.class, "List the views of a type, or print the rows of one")
                 .add("export", ExportCommand.class, "Print all states or events of a type as JSON Lines")
+                .add(
+                        "unique",
+                        UniqueKeysCommand.class,
+                        "List duplicate keys, or allow the removal of a unique constraint")
                 .add("rebuild", RebuildCommand.class, "Recompute the states of entities from their events")
                 .add("messages", MessagesCommand.class, "List, retry or discard durable messages")
                 .add("erase", EraseCommand.class, "Erase an entity from all disks")

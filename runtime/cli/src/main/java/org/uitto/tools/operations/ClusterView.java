@@ -358,7 +358,7 @@ record ClusterView(
                 .forEach(replica -> replica.status()
                         .views()
                         .forEach(status -> worst.merge(status, status, BinaryOperator.minBy(health))));
-        return List.copyOf(worst.values());
+        return worst.values().stream().filter(status -> !status.isUnique()).toList();
     }
 
     /** Returns notes and cleanup suggestions, which do not make the cluster unhealthy. */

@@ -89,7 +89,10 @@ record ConsoleOverview(ClusterView view) {
             replica.status().views().stream()
                     .filter(status -> status.builtPercent() < 100)
                     .forEach(status -> findings.add(Kind.ROLLOUT.of(
-                            node + " is building view " + status.name() + " of " + status.entityType() + ".")));
+                            status.isUnique()
+                                    ? node + ": " + status.text() + "."
+                                    : node + " is building view " + status.name() + " of " + status.entityType()
+                                            + ".")));
         }
         findings.addAll(Kind.ADVICE.ofAll(view.advice()));
         findings.addAll(Kind.ADVICE.ofAll(StatusTable.oldVersions(view)));

@@ -158,7 +158,8 @@ final class StatusTable {
         }
         status.views().stream()
                 .filter(view -> view.builtPercent() < 100)
-                .forEach(view -> notes.add("view " + view.name() + " built to " + view.builtPercent() + " %"));
+                .forEach(view -> notes.add(
+                        (view.isUnique() ? "" : "view ") + view.name() + " built to " + view.builtPercent() + " %"));
         if (status.group().version() >= ProtocolVersion.FIFTH
                 && !status.oldVersions().isComplete()) {
             notes.add("class versions not checked yet");

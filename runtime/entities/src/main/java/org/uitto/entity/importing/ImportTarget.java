@@ -22,6 +22,7 @@ import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.ImportAnswer;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.ReplicationException.MemoryLimitReached;
 import org.uitto.replicated.ReplicationException.Rejected;
 
@@ -113,7 +114,7 @@ final class ImportTarget {
             ActorSystem<?> system, Supplier<CompletionStage<T>> request, long startNanos, Throwable failure) {
         if (failure instanceof MemoryLimitReached) { // It would be the same for all further entities.
             return CompletableFuture.failedFuture(new RunFailedException(failure));
-        } else if (failure instanceof Rejected) {
+        } else if (failure instanceof Rejected && !(failure instanceof ReplicationException.UniqueUnavailable)) {
             return CompletableFuture.failedFuture(new EntitySkippedException(String.valueOf(failure.getMessage())));
         } else if (System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
             return CompletableFuture.failedFuture(new RunFailedException(failure));

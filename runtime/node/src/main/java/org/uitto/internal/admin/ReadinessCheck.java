@@ -195,8 +195,9 @@ public record ReadinessCheck(
      */
     private CompletionStage<ReplicaReadiness> ofViews(ReplicaStatus replica) {
         GroupStatus own = replica.group();
-        List<ViewStatus> missing =
-                replica.views().stream().filter(view -> !view.isServed()).toList();
+        List<ViewStatus> missing = replica.views().stream()
+                .filter(view -> !view.isServed() && !view.isUnique())
+                .toList();
         List<CompletionStage<List<ViewStatus>>> ofPeers = own.configuration().members().keySet().stream()
                 .filter(node -> !missing.isEmpty() && !node.equals(own.node()))
                 .flatMap(node -> contactOf(own, node).stream())

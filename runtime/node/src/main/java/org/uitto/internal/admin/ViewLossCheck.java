@@ -94,7 +94,8 @@ public final class ViewLossCheck implements RoleObserver {
                                 .filter(node -> !configuration.target().contains(node))
                                 .flatMap(node -> statuses.getOrDefault(node, Optional.empty()).stream())
                                 .flatMap(leaving -> leaving.views().stream())
-                                .filter(view -> view.builtPercent() == 100 && isAwaited(view, statuses))
+                                .filter(view ->
+                                        !view.isUnique() && view.builtPercent() == 100 && isAwaited(view, statuses))
                                 .findFirst();
                         if (awaited.isPresent() && !hasLogged) {
                             hasLogged = true;

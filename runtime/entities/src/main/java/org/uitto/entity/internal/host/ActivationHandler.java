@@ -445,7 +445,9 @@ final class ActivationHandler<Command> {
                 activations.pause(activation);
             }
         } else if (command.message() instanceof Resolved own
-                && (reason.code() == ErrorCode.MEMORY_LIMIT || reason.code() == ErrorCode.OUTBOX_FULL)) {
+                && (reason.code() == ErrorCode.MEMORY_LIMIT
+                        || reason.code() == ErrorCode.OUTBOX_FULL
+                        || reason.code() == ErrorCode.UNIQUE_UNAVAILABLE)) {
             activation.delayed.addFirst(own);
             activations.pause(activation);
         } else {

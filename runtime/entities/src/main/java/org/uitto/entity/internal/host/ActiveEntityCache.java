@@ -19,6 +19,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 
@@ -196,6 +197,17 @@ final class ActiveEntityCache<Command> {
 
     private EntityInstance<Command> newInstance(EntityActor<Command> actor) {
         return new EntityInstance<>(actor, behaviors.apply(actor), guard);
+    }
+
+    /** Calls a pure function with the state of {@code record}, and leaves the cache unchanged. */
+    Object compute(String id, EntityRecord record, Function<Object, Object> function)
+            throws KryoSerializationException {
+        ActiveEntity<Command> known = find(id);
+        if (known != null && known.isOf(record) && !known.isStale()) {
+            return known.instance.runner().compute(known.state, function);
+        }
+        return function.apply(HandlerRunner.ofEntity(behaviors.apply(new EntityActor<>(system, id, null)))
+                .fromSnapshot(codec.wake(record.serialized(codec))));
     }
 
     boolean contains(String id) {

@@ -37,6 +37,8 @@ import org.uitto.entity.internal.routing.SplitCommand.ReleaseSlices;
 import org.uitto.entity.internal.routing.SplitCommand.UpdateSplit;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
+import org.uitto.entity.internal.unique.UniqueCommand;
+import org.uitto.entity.internal.unique.UniqueRequests;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.replicated.Effect;
@@ -106,6 +108,28 @@ public final class EntityCommands {
                 ExtendedViewRequest.class, wholeGroup(), noOtherKeys(), onlyAsRead());
         defineSplits();
         defineRebuilds();
+        defineUniqueKeys();
+    }
+
+    private void defineUniqueKeys() {
+        this.<UniqueCommand.Lookup<Object>>define(
+                UniqueCommand.Lookup.class,
+                wholeGroup(),
+                (type, table, command) -> UniqueRequests.readsOf(table, command),
+                (host, table, command) -> host.uniqueRequests().onLookup(table, command));
+        this.<UniqueCommand.Inspect<Object>>defineEffect(
+                UniqueCommand.Inspect.class, wholeGroup(), noOtherKeys(), onlyAsRead());
+        // It must not wait for the mailboxes that it releases.
+        this.<UniqueCommand.AllowRemoval<Object>>define(
+                UniqueCommand.AllowRemoval.class,
+                entity(command -> ""),
+                noOtherKeys(),
+                (host, table, command) -> host.uniqueRequests().onAllowRemoval(table, command));
+        this.<UniqueCommand.Task<Object>>define(
+                UniqueCommand.Task.class,
+                entity(UniqueCommand.Task::entityId),
+                (type, table, command) -> command.reads(),
+                (host, table, command) -> command.action().apply(table));
     }
 
     private void defineSplits() {

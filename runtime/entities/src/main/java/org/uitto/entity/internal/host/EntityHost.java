@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -20,8 +21,10 @@ import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.DecidingBehavior;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.proxy.AskFailure;
 
 /**
  * The definition of an {@link EntityStateMachine}, as the behavior that nodes and test kits start. Only the synchronous
@@ -36,6 +39,7 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
     final List<Class<?>> hostedClasses;
     final Optional<String> thirdVersionReason;
     final List<View<?, ?>> views;
+    final List<Unique<?>> constraints;
     final int maxActiveCount;
     final EntityHostParameters setup;
     private final ActorSystem<?> system;
@@ -49,6 +53,7 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
             ActivationSettings<Command> activation,
             EntityInspector<Command> inspector,
             List<View<?, ?>> views,
+            List<Unique<?>> constraints,
             EntityHostParameters setup) {
         this.system = system;
         this.key = key;
@@ -58,6 +63,7 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
         this.hostedClasses = inspector.hostedClasses();
         this.thirdVersionReason = inspector.thirdVersionReason();
         this.views = views;
+        this.constraints = constraints;
         this.maxActiveCount = CacheBudget.get(system).maxCount;
         this.setup = setup;
     }
@@ -96,13 +102,25 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
     @Override
     public Decision<EntityEvent, EntityTable> decide(
             EntityTable entities, EntityCommand<Command> command, UnaryOperator<Object> readBack) {
-        Decision<EntityEvent, EntityTable> decision = standalone().handle(entities, command);
+        Decision<EntityEvent, EntityTable> decision;
+        try {
+            decision = standalone().handle(entities, command);
+        } catch (RejectionException e) {
+            throw new AskFailure(e.rejection()).toException();
+        }
         if (decision.has(Step.Control.STASH)) {
             throw new IllegalStateException(
                     "An entity of " + key.name()
                             + " stashes a command, but has no mailbox here. Test it with EventSourcedBehaviorTestKit, or give ReplicatedTestKit a model of your own.");
         }
-        return decision;
+        // The event handler computes the rows of unique keys again.
+        List<?> events = decision.events();
+        return decision.withEvents(
+                events.stream()
+                        .filter(EntityEvent.class::isInstance)
+                        .map(EntityEvent.class::cast)
+                        .toList(),
+                decision.state());
     }
 
     @Override

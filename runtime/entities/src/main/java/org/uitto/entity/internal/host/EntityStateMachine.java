@@ -28,6 +28,9 @@ import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.entity.internal.storage.ViewIndex;
 import org.uitto.entity.internal.storage.ViewRowCheck;
 import org.uitto.entity.internal.timers.EntityTimers;
+import org.uitto.entity.internal.unique.UniqueCommand;
+import org.uitto.entity.internal.unique.UniqueKeys;
+import org.uitto.entity.internal.unique.UniqueRequests;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.kryo.KryoCodec;
@@ -64,6 +67,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     private final SplitHandler splits;
     private final ActiveEntityCache<Command> active;
     private final EntityStore store;
+    private final UniqueKeys unique;
 
     // Null in a test kit, which retains no events.
     private final @Nullable RebuildHandler<Command> rebuilds;
@@ -95,6 +99,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
         ViewFunctions views = new ViewFunctions(definition.views, codec, definition::passiveBehavior);
         active.useViews(views);
+        this.unique = new UniqueKeys(key, definition.constraints, context, active::compute);
         this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active), views);
         this.events =
                 new EntityEventHandler<>(key, codec, active, store.versions().differences());
@@ -129,7 +134,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     public Decision<EntityEvent, EntityTable> handle(EntityTable entities, EntityCommand<Command> command) {
         splits.requireNotFenced(command, EntityEnvelopes.addresseeOf(command));
         Decision<EntityEvent, EntityTable> own = EntityCommands.handle(this, entities, command);
-        if (own.events().isEmpty()) {
+        if (own.events().isEmpty() || command instanceof UniqueCommand) {
             return own;
         } else if (!context.hasThirdVersion() && definition.thirdVersionReason.isPresent()) {
             throw new IllegalStateException("Entity type " + key.name() + " needs protocol version 3, because "
@@ -141,7 +146,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 || (activatedBy(command) != null && !(command instanceof Ring))) {
             ViewRowCheck.requireValidRows(entities, own.state());
         }
-        Decision<EntityEvent, EntityTable> decision = events.withEndOfLife(own)
+        Decision<EntityEvent, EntityTable> decision = unique.complete(entities, events.withEndOfLife(own))
                 .withGrowth(() ->
                         isExempt(command) ? -1 : EntityGrowth.of(key, codec, entities, own.events(), own.state()));
         // The next command may start an activation, which must not act on an uncommitted deletion or import.
@@ -171,6 +176,8 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     key, entities, splits.readableUpTo(entities, request.basic().endSlice()), request);
             return Decision.of(
                     entities, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), new DeferredReply(result))));
+        } else if (command instanceof UniqueCommand.Inspect<Command> query) {
+            return unique.requests().onInspect(entities, query);
         }
         return command instanceof ShardingEnvelope<Command> envelope
                 ? invoker.startPassive(entities, counted(envelope))
@@ -188,6 +195,10 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     Decision<EntityEvent, EntityTable> decide(EntityTable entities, Effect<EntityEvent, EntityTable> effect) {
         return events.decide(entities, effect);
+    }
+
+    UniqueRequests uniqueRequests() {
+        return unique.requests();
     }
 
     SplitHandler splits() {
@@ -265,7 +276,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     /** Applies an event for a test kit, and throws if its entity cannot. */
     EntityTable speculate(EntityTable entities, EntityEvent event) {
-        return events.speculate(entities, event);
+        return unique.follow(entities, event, events.speculate(entities, event));
     }
 
     @Override
@@ -279,8 +290,12 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public @Nullable EntityCommand<Command> prerequisite(EntityTable entities, EntityCommand<Command> command) {
         String id = activatedBy(command);
-        if (id == null) {
-            return null;
+        EntityCommand<Command> wait = unique.prerequisite(
+                entities,
+                command instanceof Import<Command> batch ? batch.entityId() : id,
+                command instanceof ActivationCommand<Command> own && own.isFromStash());
+        if (id == null || wait != null) {
+            return wait;
         } else if (recovery != null && recovery.isDue(entities, id)) {
             return new EntityRecovery.Recover<>(id);
         }
@@ -345,6 +360,10 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             active.close();
             store.close();
         } else if (notice instanceof ReplicaNotice.Rejected rejected
+                && rejected.command() instanceof UniqueCommand.Task<?> task
+                && task.entityId().isEmpty()) {
+            unique.onTaskRejected(rejected.reason());
+        } else if (notice instanceof ReplicaNotice.Rejected rejected
                 && leader != null
                 && rejected.command() instanceof ActivationCommand<?> own) {
             leader.onRejected(entities, (ActivationCommand<Command>) own, rejected.reason());
@@ -371,6 +390,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             var activations =
                     new Activations<>(gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
             onLeadership(new ActivationHandler<>(activations, definition, context, invoker, events, timers));
+            unique.onCommitted(entities);
             activations.resume(entities);
         } else if (signal instanceof ReplicaSignal.LeadershipLost) {
             onStopped(entities);
@@ -382,6 +402,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 passOn(entities);
             }
             groupCount.onCommitted(entities);
+            unique.onCommitted(entities);
             if (leader != null) {
                 leader.activations.onCommitted(entities);
             }
@@ -398,6 +419,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         leader = next;
         invoker.onLeadership(next);
         timers.onLeadershipChanged();
+        unique.onLeadership(mailboxes);
         if (recovery != null) {
             recovery.onLeadership(mailboxes);
         }
@@ -426,5 +448,10 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public Failures failures(EntityTable entities) {
         return new Failures(events.failures().in(entities), entities.failedCount() > 0 && !context.hasThirdVersion());
+    }
+
+    @Override
+    public Constraints constraints(EntityTable entities) {
+        return unique.requests().status(entities);
     }
 }

@@ -6,6 +6,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.UniqueRows;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.schema.VersionListener;
@@ -24,6 +25,9 @@ record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system,
                 : EntityEnvelopes.addresseeOf(commandOrEvent);
         if (id != null) {
             keys.accept(id);
+        }
+        if (id != null && !definition.constraints.isEmpty() && !(commandOrEvent instanceof EntityEvent)) {
+            keys.accept(UniqueRows.keysOf(id));
         }
         EntityCommands.otherKeysOf(definition.key, table, commandOrEvent).forEach(keys);
         if (commandOrEvent instanceof KeyTask task) {

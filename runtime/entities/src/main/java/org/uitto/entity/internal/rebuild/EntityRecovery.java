@@ -168,7 +168,9 @@ public final class EntityRecovery<Command> {
     public Effect<EntityEvent, EntityTable> handle(EntityTable entities, Recover<Command> command) {
         String id = command.entityId();
         if (phases.remove(id, Phase.WRITING)) {
-            return refuse(id, "the leader has rejected its state, because of its size or the memory limit");
+            return refuse(
+                    id,
+                    "the leader has rejected its state, because of its size, a unique constraint or the memory limit");
         }
         if (replaying.size() >= MAX_REPLAYS && !replaying.contains(id)) {
             Objects.requireNonNull(mailboxes).hold(id);

@@ -75,6 +75,7 @@ public final class RebuildClient {
                                 remaining)))
                 .exceptionallyCompose(
                         failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected rejected
+                                        && !(rejected instanceof ReplicationException.UniqueUnavailable)
                                 ? completedFuture(Reply.of(Status.REFUSED, String.valueOf(rejected.getMessage())))
                                 : CompletableFuture.failedFuture(failure));
     }
@@ -143,14 +144,15 @@ public final class RebuildClient {
         });
     }
 
-    private static <R extends Response> R accepted(R reply, String refusal) {
+    public static <R extends Response> R accepted(R reply, String refusal) {
         if (reply.status() == Status.REFUSED) {
             throw new IllegalStateException(refusal + ": " + reply.text());
         }
         return reply;
     }
 
-    private <R extends Response> CompletionStage<R> asOperator(Function<String, CompletionStage<R>> withToken) {
+    /** Sends a request, and again after a login if the node asks for one. */
+    public <R extends Response> CompletionStage<R> asOperator(Function<String, CompletionStage<R>> withToken) {
         return asOperator(withToken, lastToken, 0);
     }
 

@@ -95,7 +95,7 @@ public sealed interface RebuildCommand<Command> extends EntityCommand<Command> {
     record Rows(List<String> entityIds, List<byte[]> keys, List<byte[]> values) implements Selection {}
 
     /** A reply whose status may ask for a repetition or a login. */
-    sealed interface Response extends KryoSerializable {
+    interface Response extends KryoSerializable {
         Status status();
 
         String text();

@@ -159,7 +159,9 @@ final class DiskStore implements StoredRows.Source {
         if (!isInUse) {
             return copy.read(query);
         }
-        provider.onBlockingRead(subject + " of " + setup.group());
+        if (!UniqueRows.isReadDirectly(subject)) {
+            provider.onBlockingRead(subject + " of " + setup.group());
+        }
         try {
             return copy.read(query);
         } catch (StoreException e) {

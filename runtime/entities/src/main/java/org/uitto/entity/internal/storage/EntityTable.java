@@ -245,7 +245,8 @@ public final class EntityTable extends Entities implements StoredValues {
         return isOnDisk()
                 ? with(
                         records,
-                        rows.purging(EntityKeys.of(EntityKeys.ENTITY, slice, entityId))
+                        UniqueRows.purging(rows, entityId)
+                                .purging(EntityKeys.of(EntityKeys.ENTITY, slice, entityId))
                                 .purging(KeyRows.prefixOf(slice, entityId)))
                 : this;
     }

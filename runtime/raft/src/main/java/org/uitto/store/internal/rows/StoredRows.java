@@ -109,11 +109,20 @@ public final class StoredRows {
             }
             return found.size() < limit;
         });
-        CollectionConverters.asJava(changes.range(from, until)).forEach((key, change) -> {
-            if (change.value != null) {
-                found.add(new Row(key, change.value));
+        int storedCount = found.size();
+        var changed = changes.range(
+                        from,
+                        storedCount > 0 && storedCount == limit
+                                ? found.get(storedCount - 1).key()
+                                : until)
+                .iterator();
+        while (changed.hasNext() && found.size() - storedCount < limit) {
+            var change = changed.next();
+            byte[] value = change._2().value;
+            if (value != null) {
+                found.add(new Row(change._1(), value));
             }
-        });
+        }
         found.sort(Comparator.comparing(Row::key));
         return found.subList(0, Math.min(limit, found.size()));
     }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 
@@ -59,6 +60,10 @@ public interface StateMachine<Command, Event, State> {
         return Failures.NONE;
     }
 
+    default Constraints constraints(State state) {
+        return Constraints.NONE;
+    }
+
     /** Returns null if the state is always on the heap. */
     default @Nullable StateStore<State> store() {
         return null;
@@ -80,6 +85,15 @@ public interface StateMachine<Command, Event, State> {
      */
     record Failures(FailedEntities entities, boolean needLog) {
         public static final Failures NONE = new Failures(FailedEntities.NONE, false);
+    }
+
+    /**
+     * The unique constraints of a group of entities.
+     *
+     * @param unenforceable those because of which this node's release would reject commands as the leader
+     */
+    record Constraints(List<ViewStatus> statuses, UnreadableValues unenforceable) {
+        public static final Constraints NONE = new Constraints(List.of(), UnreadableValues.NONE);
     }
 
     /** The checksum of one state. Any thread may compute it, which takes as long as serializing the state. */

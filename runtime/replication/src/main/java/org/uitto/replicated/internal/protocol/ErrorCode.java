@@ -35,7 +35,11 @@ public enum ErrorCode {
     VIEW_NEEDS_UPGRADE(22),
 
     /** The view's function has changed without a new version, so another replica may have other rows than the caller expects. */
-    VIEW_CHANGED(23);
+    VIEW_CHANGED(23),
+    /** Another entity has the key; see {@link Rejection#duplicateKey}. */
+    DUPLICATE_KEY(30),
+    /** A unique constraint cannot be checked at present. */
+    UNIQUE_UNAVAILABLE(31);
 
     private static final int TAG = 1;
 

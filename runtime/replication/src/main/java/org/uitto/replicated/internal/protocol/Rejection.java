@@ -10,6 +10,18 @@ public record Rejection(ErrorCode code, String message) {
         return new Rejection(ErrorCode.OTHER, message);
     }
 
+    /** Creates the rejection for a unique constraint. Its name is the first quoted text of the message, which is part of the protocol. */
+    public static Rejection duplicateKey(String constraint, String details) {
+        return new Rejection(
+                ErrorCode.DUPLICATE_KEY, "Duplicate key in unique constraint \"" + constraint + "\" " + details);
+    }
+
+    /** Returns the constraint in a message of {@link #duplicateKey}. */
+    public static String constraintIn(String message) {
+        int start = message.indexOf('"') + 1;
+        return message.substring(start, Math.max(start, message.indexOf('"', start)));
+    }
+
     /** Returns this rejection as the result of one attempt of command {@code number}. */
     public Failed toResult(long number, long attempt) {
         return new Failed(number, attempt, Failure.REJECTED, message, code);

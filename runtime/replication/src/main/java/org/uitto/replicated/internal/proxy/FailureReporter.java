@@ -6,6 +6,7 @@ import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
 import org.uitto.text.internal.Durations;
 
@@ -40,6 +41,9 @@ final class FailureReporter {
             case KEY_OUTCOME_UNKNOWN -> new ReplicationException.UnknownOutcome(failed.message());
             case VIEW_BUILDING, VIEW_UNAVAILABLE, VIEW_NEEDS_UPGRADE, VIEW_CHANGED ->
                 new ReplicationException.ViewUnavailable(failed.message(), failed.code() == ErrorCode.VIEW_BUILDING);
+            case DUPLICATE_KEY ->
+                new ReplicationException.DuplicateKey(failed.message(), Rejection.constraintIn(failed.message()));
+            case UNIQUE_UNAVAILABLE -> new ReplicationException.UniqueUnavailable(failed.message());
             case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
         };
     }

@@ -95,6 +95,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         replica.comparison.leadershipGained(term);
         replica.repair.onLeadershipChanged(true);
         replica.rollout.startRound();
+        replica.handover.startRound();
         replica.completeTransfers(TransferOutcome.Result.ABANDONED); // This node was re-elected.
         return leading;
     }
@@ -263,6 +264,9 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     @Override
     void apply(EntryBatch batch) throws CodecException {
         replica.applied.apply(batch, leadership);
+        if (batch.lastIndex() == lastIndexOfEarlierTerms) {
+            replica.handover.startRound();
+        }
         if (batch.lastIndex() == lastIndexOfEarlierTerms
                 && replica.applied.diskStore().isPresent()) {
             // The store gets the committed changes, which differ from the speculative ones if an entity has failed in
@@ -381,6 +385,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
                 .ifPresent(entry -> replica.raft.tell(new Propose(term, entry)));
         resumeCommands();
         resumeReads();
+        replica.handover.onRaftStatus(status);
         super.onRaftStatus(status);
     }
 }

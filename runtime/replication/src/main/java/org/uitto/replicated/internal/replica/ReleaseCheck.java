@@ -32,6 +32,11 @@ final class ReleaseCheck {
                 .plus(causeOfHalt);
     }
 
+    /** Also counts the unique constraints that the release cannot enforce. */
+    UnreadableValues unserved() {
+        return unreadable().plus(replica.applied.constraints().unenforceable());
+    }
+
     private boolean isChecking() {
         return replica.applied.storeVersions().isChecking() || replica.versions.isCheckingCommands();
     }
@@ -88,9 +93,12 @@ final class ReleaseCheck {
     ReleaseStatus status() {
         return new ReleaseStatus(
                 isChecking(),
-                unreadable().count(),
+                unserved().count(),
                 replica.applied.storeVersions().hasUnknownData()
                         || !replica.applied.skipped().isEmpty(),
-                incompatibilities());
+                Stream.concat(
+                                incompatibilities().stream(),
+                                replica.applied.constraints().unenforceable().errors().stream())
+                        .toList());
     }
 }

@@ -71,6 +71,7 @@ final class ReplicaContext<Command, Event, State> {
     final WaitingReads<Command, Event, State> reads;
     final StatusReporter<Event, State> statuses;
     final OldVersionTracker versions;
+    final ConstraintHandover handover = new ConstraintHandover(this);
     final RolloutTracker rollout = new RolloutTracker(this);
     final ReleaseCheck release = new ReleaseCheck(this);
     final NoticeQueue<State> notices = new NoticeQueue<>(this);

@@ -99,12 +99,15 @@ final class RolloutTracker {
         if (awaited.isEmpty()) {
             complete();
         }
-        for (NodeId peer : awaited) {
-            replica.setup.contactOf().apply(peer).ifPresent(contact -> withRelease(own -> send(contact, own, true)));
-        }
+        awaited.forEach(this::requestReport);
+    }
+
+    void requestReport(NodeId peer) {
+        replica.setup.contactOf().apply(peer).ifPresent(contact -> withRelease(own -> send(contact, own, true)));
     }
 
     void onReport(ReleaseReport report) {
+        replica.handover.onReport(report.from().node(), report.unreadableCount());
         withRelease(own -> {
             if (report.wantsReply()) {
                 send(report.from().contact(), own, false);
@@ -133,7 +136,7 @@ final class RolloutTracker {
                             replica.setup.consistencyCheck().group().value());
         }
         if (successors.contains(peer)
-                && unreadableCount < replica.release.unreadable().count()) {
+                && unreadableCount < replica.release.unserved().count()) {
             successors = Set.of();
             replica.raft.tell(new RaftInput.TransferLeadership(Optional.of(peer)));
         }
@@ -148,7 +151,7 @@ final class RolloutTracker {
     private void send(String contact, long own, boolean wantsReply) {
         ConsistencyCheckSetup peers = replica.setup.consistencyCheck();
         long unreadableCount =
-                replica.release.isConclusive() ? replica.release.unreadable().count() : Long.MAX_VALUE;
+                replica.release.isConclusive() ? replica.release.unserved().count() : Long.MAX_VALUE;
         peers.network()
                 .accept(
                         contact,

@@ -179,4 +179,9 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
     public Failures failures(Object state) {
         return machine.failures(unwrap(state));
     }
+
+    @Override
+    public Constraints constraints(Object state) {
+        return machine.constraints(unwrap(state));
+    }
 }

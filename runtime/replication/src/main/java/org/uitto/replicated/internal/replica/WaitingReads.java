@@ -25,6 +25,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.DeferredReply;
+import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -258,6 +259,8 @@ final class WaitingReads<Command, Event, State> {
                             number,
                             command.getClass().getName() + " produces no reply, so it cannot be used in a read")
                     : reply(batch, number, reply.message());
+        } catch (RejectionException e) {
+            return e.rejection().toResult(number, batch.attempt());
         } catch (SlicesMovedException e) {
             return e.rejection().toResult(number, batch.attempt());
         } catch (Throwable e) {

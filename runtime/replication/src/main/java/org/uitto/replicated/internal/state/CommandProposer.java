@@ -17,6 +17,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.TemporaryRejectionException;
@@ -143,6 +144,9 @@ final class CommandProposer<Command, Event, State> {
             return true;
         } catch (TemporaryRejectionException e) {
             reject(queued, Rejection.of(String.valueOf(e.getMessage())), true);
+            return true;
+        } catch (RejectionException e) {
+            reject(queued, e.rejection(), e.rejection().code() == ErrorCode.UNIQUE_UNAVAILABLE);
             return true;
         } catch (SlicesMovedException e) {
             rejection = e.rejection();

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
@@ -175,7 +176,14 @@ public final class CommittedState<Event, State> {
 
     public List<ViewStatus> views() {
         StateStore<State> store = machine.store();
-        return store == null ? List.of() : store.views();
+        return store == null
+                ? List.of()
+                : Stream.concat(store.views().stream(), constraints().statuses().stream())
+                        .toList();
+    }
+
+    public StateMachine.Constraints constraints() {
+        return machine.constraints(state);
     }
 
     public FailedEntities failedEntities() {

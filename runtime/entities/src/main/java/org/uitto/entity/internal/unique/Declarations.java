@@ -1,0 +1,157 @@
+package org.uitto.entity.internal.unique;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Split;
+import org.uitto.entity.Unique;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.UniqueRows;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
+
+/** Compares the constraints that this node's release declares with those in the group's state. Not thread-safe. */
+final class Declarations {
+    static final String ONE_GROUP = "needs all entities in one group, because one leader must see all keys";
+
+    final EntityTypeKey<?> type;
+    final List<Unique<?>> all;
+    final StateMachineContext context;
+
+    // The last row that was parsed, and its contents.
+    private byte @Nullable [] row;
+    private List<Constraint> parsed = List.of();
+
+    Declarations(EntityTypeKey<?> type, List<Unique<?>> all, StateMachineContext context) {
+        this.type = type;
+        this.all = all;
+        this.context = context;
+    }
+
+    List<Constraint> storedIn(EntityTable table) {
+        byte[] current = table.rows().get(UniqueRows.CONSTRAINTS);
+        if (current != row) {
+            row = current;
+            parsed = current == null ? List.of() : Constraint.listOf(current);
+        }
+        return parsed;
+    }
+
+    /** Returns whether the type has neither a constraint nor rows of a former one. */
+    boolean isUnused(EntityTable table) {
+        if (!all.isEmpty()) {
+            return false;
+        }
+        List<Constraint> stored = storedIn(table);
+        return stored.isEmpty() || stored.stream().allMatch(each -> !each.isActive() && each.isFinished());
+    }
+
+    @Nullable
+    Unique<?> find(String name, int version) {
+        for (Unique<?> each : all) {
+            if (each.version() == version && each.name().equals(name)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    boolean lacks(Constraint stored) {
+        return stored.isActive() && find(stored.name(), stored.version()) == null;
+    }
+
+    /** Returns the position of a constraint, or -1. */
+    static int numberOf(List<Constraint> stored, String name, int version) {
+        for (int number = 0; number < stored.size(); number++) {
+            if (stored.get(number).is(name, version)) {
+                return number;
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the constraints after this node, as the leader, has added and removed what it may. */
+    List<Constraint> plan(EntityTable table) {
+        List<Constraint> planned = new ArrayList<>(storedIn(table));
+        planned.replaceAll(each -> lacks(each) && mayRemove(each) ? each.withProgress(false, 0) : each);
+        for (Unique<?> declared : all) {
+            int number = numberOf(planned, declared.name(), declared.version());
+            if ((number >= 0 && planned.get(number).isActive())
+                    || obstacle(table) != null
+                    || planned.stream().anyMatch(this::lacks)) {
+                continue;
+            } else if (number < 0) {
+                number = planned.size();
+                long removableUntilMillis = planned.stream()
+                        .filter(each -> each.name().equals(declared.name()))
+                        .mapToLong(Constraint::removableUntilMillis)
+                        .max()
+                        .orElse(0);
+                planned.add(Constraint.inactive(declared).removableUntil(removableUntilMillis));
+            }
+            planned.set(number, planned.get(number).withProgress(true, table.count() == 0 ? EntityTypeKey.SLICES : 0));
+        }
+        return planned;
+    }
+
+    boolean mayRemove(Constraint stored) {
+        return context.clock().getAsLong() < stored.removableUntilMillis()
+                || all.stream()
+                        .anyMatch(each -> each.name().equals(stored.name()) && each.version() > stored.version());
+    }
+
+    static boolean isSplit(EntityTable table) {
+        List<Split> splits = table.splitState().splits();
+        return table.groups() > 1
+                || table.rangeOrAll().number() > 0
+                || (!splits.isEmpty() && splits.stream().anyMatch(split -> split.phase() != Split.Phase.CANCELLED));
+    }
+
+    /** Returns why the group cannot have any constraint, as the predicate of a sentence; null if it can. */
+    @Nullable
+    String obstacle(EntityTable table) {
+        if (isSplit(table)) {
+            return ONE_GROUP
+                    + ", but the type has several. Remove the constraint, and see \"Split types\" in docs/guide/unique-keys.md";
+        }
+        return context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH
+                ? "needs protocol version 6. Update all nodes, then run \"uitto upgrade\""
+                : null;
+    }
+
+    /** Returns why an entity may have a key that the index lacks; null if none can. */
+    @Nullable
+    String gap(EntityTable table, @Nullable Constraint stored) {
+        String obstacle = obstacle(table);
+        if (obstacle != null) {
+            return obstacle;
+        } else if (stored == null || !stored.isActive()) {
+            return "has no index, because no leader has declared it yet, or it was removed or replaced. See Entity.withUnique";
+        } else if (stored.isBuilding()) {
+            return "is being built: " + stored.percent() + " %. Retry later";
+        }
+        int count = stored.count(IndexedKey.Kind.UNREADABLE);
+        return count == 0
+                ? null
+                : "lacks the keys of entities whose states cannot be read (" + count
+                        + "). Deploy code that reads them, or repair or delete them; " + listedBy();
+    }
+
+    String listedBy() {
+        return "\"uitto unique " + type.name() + "\" lists them";
+    }
+
+    String undeclared(Constraint stored) {
+        return "is not declared in this node's release, which therefore cannot change these entities. Finish the rolling update or, to remove"
+                + " the constraint, run \"uitto unique " + type.name() + " --allow-removal " + stored.name() + "\"";
+    }
+
+    Rejection unavailable(String name, int version, String predicate) {
+        return new Rejection(
+                ErrorCode.UNIQUE_UNAVAILABLE,
+                "Unique constraint " + name + " (version " + version + ") of " + type.name() + " " + predicate + ".");
+    }
+}

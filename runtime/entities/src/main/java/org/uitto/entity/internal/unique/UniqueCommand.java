@@ -1,0 +1,60 @@
+package org.uitto.entity.internal.unique;
+
+import java.util.List;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.internal.rebuild.RebuildCommand;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.effect.Decision;
+
+/** The requests that concern unique constraints; protocol version 6. */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+public interface UniqueCommand<Command> extends EntityCommand<Command> {
+    /** Reads the owner of a key. */
+    record Lookup<Command>(String name, int version, byte[] key, ActorRef<Owner> replyTo)
+            implements UniqueCommand<Command> {}
+
+    /**
+     * The reply to {@link Lookup}.
+     *
+     * @param entityId empty if the key is free
+     * @param delay why the caller has to ask again; otherwise empty
+     */
+    record Owner(String entityId, String delay) implements KryoSerializable {}
+
+    /** Reads the keys of the next rows of {@link UniqueRows#CONFLICTS}, starting at {@code from}. */
+    record Inspect<Command>(byte[] from, String token, ActorRef<Listing> replyTo) implements UniqueCommand<Command> {
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "Inspect";
+        }
+    }
+
+    /** The reply to {@link Inspect}, with the row {@link UniqueRows#CONSTRAINTS}. */
+    record Listing(RebuildCommand.Status status, String text, byte[] constraints, List<byte[]> conflicts)
+            implements RebuildCommand.Response {}
+
+    /** Lets a leader that does not declare a constraint remove it. */
+    record AllowRemoval<Command>(String name, String token, ActorRef<RebuildCommand.Reply> replyTo)
+            implements UniqueCommand<Command> {
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "AllowRemoval[" + name + "]";
+        }
+    }
+
+    /**
+     * A step of the leader. It is never serialized.
+     *
+     * @param entityId the entity in whose mailbox it runs; empty for none
+     * @param reads what the disk store has to load
+     */
+    record Task<Command>(
+            String entityId, List<?> reads, Function<EntityTable, Decision<EntityEvent, EntityTable>> action)
+            implements UniqueCommand<Command> {}
+}

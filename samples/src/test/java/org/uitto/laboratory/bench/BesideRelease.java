@@ -127,7 +127,7 @@ final class BesideRelease {
         }
     }
 
-    /** Formats the medians. The ratio is computed per pair of turns. */
+    /** Formats the medians. The quartiles are those of the ratios of each pair of turns. */
     private static String compared(List<Turn[]> pairs, ToDoubleFunction<Turn> figure) {
         double[] older = sorted(pairs, pair -> figure.applyAsDouble(pair[0]));
         double[] newer = sorted(pairs, pair -> figure.applyAsDouble(pair[1]));
@@ -138,7 +138,7 @@ final class BesideRelease {
                 "%,.1f, %,.1f, %.2f (%.2f to %.2f)",
                 older[count / 2],
                 newer[count / 2],
-                ratios[count / 2],
+                newer[count / 2] / older[count / 2],
                 ratios[count / 4],
                 ratios[count * 3 / 4]);
     }

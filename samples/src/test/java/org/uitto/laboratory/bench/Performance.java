@@ -31,14 +31,12 @@ import org.uitto.samples.journals.PostgresqlServer;
  */
 final class Performance {
     private static final int TURN_MILLIS = 1_500;
-    private static final String EMBEDDED =
-            "include required(classpath(\"uitto.conf\"))\npekko.scheduler.ticks-per-wheel = 16";
+    private static final String EMBEDDED = "include required(classpath(\"uitto.conf\"))";
 
-    /** Pekko's recommended downing and passivation, and the JDBC plugin's default pool. The scheduler is tuned like Uitto's. */
+    /** Pekko's recommended downing and passivation, and the JDBC plugin's default pool. */
     private static final String SHARDING = """
             pekko {
               actor.provider = cluster
-              scheduler.ticks-per-wheel = 16
               remote.artery.bind.bind-timeout = 30 s
               cluster.downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
               cluster.role.host.min-nr-of-members = 3
@@ -97,7 +95,8 @@ final class Performance {
 
     /**
      * Arguments: the seconds of warm-up for each system, and the number of rounds. Optionally, the samples jar of a release adds
-     * that release to the tables, and "carts" or "actor" selects only one of them. "start" measures only Uitto's first minute; use
+     * that release to the tables of the carts and the actor. "carts" or "actor" selects one of these, without the {@link ServiceBenchmark}.
+     * "start" measures only Uitto's first minute; use
      * it with JVM options in the environment variable {@code JDK_JAVA_OPTIONS}.
      */
     public static void main(String[] arguments) throws Exception {
@@ -113,6 +112,9 @@ final class Performance {
             if (words.contains("start")) {
                 run.startCarts();
                 return;
+            }
+            if (!words.contains("actor") && !words.contains("carts")) {
+                ServiceBenchmark.main(new String[] {"--warm-up", arguments[0], "--rounds", arguments[1]});
             }
             if (!words.contains("actor")) {
                 run.measureCarts();
@@ -240,10 +242,8 @@ final class Performance {
                         median(rounds, round -> round.of(system).perSecond()),
                         median(rounds, round -> round.of(system).p50Millis()),
                         median(rounds, round -> round.of(system).p99Millis()),
-                        median(
-                                rounds,
-                                round -> round.of(first).perSecond()
-                                        / round.of(system).perSecond()));
+                        median(rounds, round -> round.of(first).perSecond())
+                                / median(rounds, round -> round.of(system).perSecond()));
             }
             System.out.println();
         });
@@ -259,7 +259,7 @@ final class Performance {
         return new Round(turns);
     }
 
-    private static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
+    static <T> double median(List<T> all, ToDoubleFunction<T> figure) {
         return Quantiles.median().compute(all.stream().mapToDouble(figure).toArray());
     }
 

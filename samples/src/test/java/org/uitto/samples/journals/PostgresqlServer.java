@@ -101,6 +101,30 @@ public final class PostgresqlServer implements AutoCloseable {
                 "--auth=trust",
                 "--encoding=UTF8",
                 "--locale=C");
+        PostgresqlServer server = serve(programs, folder, asUser);
+        server.administer(COMMANDS.lineWith("createuser"), PASSWORD + "\n" + PASSWORD + "\n");
+        return server;
+    }
+
+    /** Starts a streaming replica of this server. */
+    public PostgresqlServer startStandby() throws IOException, InterruptedException {
+        Path own = Files.createTempDirectory("uitto-postgresql-");
+        List<String> asUser = asOrdinaryUser(own);
+        run(
+                own,
+                asUser,
+                programs.resolve("pg_basebackup").toString(),
+                "--host=127.0.0.1",
+                "--port=" + port,
+                "--username=" + ADMINISTRATOR,
+                "--pgdata=" + own.resolve("data"),
+                "--write-recovery-conf",
+                "--checkpoint=fast");
+        return serve(programs, own, asUser);
+    }
+
+    private static PostgresqlServer serve(Path programs, Path folder, List<String> asUser) throws IOException {
+        Path data = folder.resolve("data");
         for (int i = 0; i < TRIES; i++) {
             int port = LoopbackPorts.one();
             Process process = launch(
@@ -117,7 +141,6 @@ public final class PostgresqlServer implements AutoCloseable {
                     folder.toString());
             PostgresqlServer server = new PostgresqlServer(programs, folder, process, port);
             if (server.isReady()) {
-                server.administer(COMMANDS.lineWith("createuser"), PASSWORD + "\n" + PASSWORD + "\n");
                 return server;
             }
         }
@@ -199,7 +222,8 @@ public final class PostgresqlServer implements AutoCloseable {
         administer(COMMANDS.lineWith("createdb").replace(DATABASE_OF_THE_PAGE, name), "");
     }
 
-    private void administer(String command, String input) throws IOException, InterruptedException {
+    /** Runs a shell command in which PostgreSQL's programs connect to this server as its administrator, and returns the output. */
+    public String administer(String command, String input) throws IOException, InterruptedException {
         // Without a controlling terminal, the command reads the password from standard input.
         ProcessBuilder builder = new ProcessBuilder("setsid", "--wait", "sh", "-c", command).redirectErrorStream(true);
         builder.environment()
@@ -220,6 +244,7 @@ public final class PostgresqlServer implements AutoCloseable {
         if (administration.waitFor() != 0) {
             throw new IllegalStateException(command + " exited with " + administration.exitValue() + ":\n" + printed);
         }
+        return printed;
     }
 
     @Override

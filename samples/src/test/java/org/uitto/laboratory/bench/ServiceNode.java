@@ -80,7 +80,7 @@ final class ServiceNode {
         try {
             ServiceNode node = new ServiceNode(arguments[0], Integer.parseInt(arguments[1]));
             node.types.stream()
-                    .map(type -> node.deposit(type, 0, START_TIMEOUT).toCompletableFuture())
+                    .map(type -> node.firstDeposit(type, System.nanoTime()).toCompletableFuture())
                     .toList()
                     .forEach(CompletableFuture::join);
             System.out.println(PerformanceProcess.REPLY);
@@ -95,6 +95,16 @@ final class ServiceNode {
         } finally {
             Runtime.getRuntime().halt(0);
         }
+    }
+
+    /** Retries, because the other nodes may not have started yet. */
+    private CompletionStage<Balance> firstDeposit(EntityTypeKey<Deposit> type, long startNanos) {
+        return deposit(type, 0)
+                .exceptionallyComposeAsync(
+                        failure -> System.nanoTime() - startNanos < START_TIMEOUT.toNanos()
+                                ? firstDeposit(type, startNanos)
+                                : CompletableFuture.failedFuture(failure),
+                        system.executionContext());
     }
 
     private static String encode(Histogram histogram) {
@@ -140,10 +150,10 @@ final class ServiceNode {
 
     private CompletionStage<Balance> deposit(ServiceLoad load) {
         int wallet = ThreadLocalRandom.current().nextInt(ServiceLoad.WALLETS);
-        return deposit(types.get(wallet % load.typeCount()), wallet / load.typeCount(), TIMEOUT);
+        return deposit(types.get(wallet % load.typeCount()), wallet / load.typeCount());
     }
 
-    private CompletionStage<Balance> deposit(EntityTypeKey<Deposit> type, int wallet, Duration timeout) {
-        return sharding.entityRefFor(type, "w" + wallet).ask(replyTo -> new Deposit(1, replyTo), timeout);
+    private CompletionStage<Balance> deposit(EntityTypeKey<Deposit> type, int wallet) {
+        return sharding.entityRefFor(type, "w" + wallet).ask(replyTo -> new Deposit(1, replyTo), TIMEOUT);
     }
 }

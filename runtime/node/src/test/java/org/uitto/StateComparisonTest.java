@@ -8,11 +8,13 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
@@ -46,6 +51,7 @@ class StateComparisonTest {
     private Path folder;
 
     private LoopbackCluster cluster;
+    private String extraSettings = "";
 
     /** A counter that can be made to miscount. */
     private static final class FaultyCounter
@@ -105,7 +111,8 @@ class StateComparisonTest {
 
     private void startNode(String node) {
         Function<String, Long> error = faulty -> errors.getOrDefault(faulty, 0L);
-        Raft.get(cluster.startNode(node)).start(ReplicatedActor.of("count", () -> new FaultyCounter(error, node)));
+        Raft.get(cluster.startNode(node, extraSettings))
+                .start(ReplicatedActor.of("count", () -> new FaultyCounter(error, node)));
     }
 
     @AfterEach
@@ -219,6 +226,76 @@ class StateComparisonTest {
         assertEquals(3, NODES.stream().map(this::digestOf).distinct().count());
         assertRejected(this::increment);
         NODES.forEach(node -> assertRejected(() -> readAt(node)));
+    }
+
+    /** The first step of the runbook's procedure for states that all differ. */
+    @Tag("thorough")
+    @Test
+    void aRestartWithACorrectedHandlerMakesAllStatesEqual() throws Exception {
+        divergeAll();
+        awaitDispute();
+
+        restartAllWithACorrectedHandler();
+
+        eventually(this::allHaveTheSameState);
+        assertEquals(7, increment());
+    }
+
+    /** The further steps of that procedure: empty nodes copy the leader's snapshot, or apply its log if that is complete. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"1 B, 17", "8 MiB, 7"})
+    void emptyDisksReplaceSnapshotsThatAllDiffer(String retainedLog, long expected) throws Exception {
+        String retention = "uitto.snapshot.retained-log-bytes = " + retainedLog;
+        extraSettings = retention + "\nuitto.comparison.interval = off";
+        restartAllWithACorrectedHandler();
+        divergeAll();
+        for (String node : NODES) {
+            Raft.get(cluster.system(node))
+                    .operations()
+                    .takeSnapshot("count", cluster.contact(node), TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+        }
+        extraSettings = retention;
+        restartAllWithACorrectedHandler();
+        awaitDispute();
+
+        eventually(() -> {
+            Raft.get(cluster.system("a"))
+                    .operations()
+                    .transferLeadership("count", Optional.of(new NodeId("b")), TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+            assertEquals("b", leader());
+        });
+        for (String node : List.of("a", "c")) {
+            cluster.stop(node);
+            Files.move(folder.resolve(node), folder.resolve("old-" + node));
+            startNode(node);
+            eventually(() -> assertEquals(Role.FOLLOWER, statusOf(node).group().role()));
+        }
+
+        eventually(this::allHaveTheSameState);
+        assertEquals(expected, increment());
+    }
+
+    private void divergeAll() throws Exception {
+        eventually(() -> assertEquals(List.of(5L, 5L, 5L), List.of(readAt("a"), readAt("b"), readAt("c"))));
+        errors.putAll(Map.of("a", 1L, "b", 10L, "c", 100L));
+        increment();
+        long index = statusOf(leader()).appliedIndex();
+        NODES.forEach(node -> eventually(() -> assertTrue(statusOf(node).appliedIndex() >= index)));
+    }
+
+    private void awaitDispute() {
+        NODES.forEach(node -> eventually(() -> assertRejected(() -> readAt(node))));
+    }
+
+    private void restartAllWithACorrectedHandler() {
+        NODES.forEach(cluster::stop);
+        errors.clear();
+        NODES.forEach(this::startNode);
     }
 
     private static void assertRejected(ThrowingRunnable request) {

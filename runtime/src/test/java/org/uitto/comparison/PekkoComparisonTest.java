@@ -137,7 +137,7 @@ class PekkoComparisonTest {
 
     @Test
     void theMigrationGuideListsTheSameDifferences() throws IOException {
-        List<String> situations = Files.readAllLines(Path.of("../docs/guide/migrating-from-pekko.md")).stream()
+        List<String> situations = Files.readAllLines(Path.of("../docs/reference/migration.md")).stream()
                 .dropWhile(line -> !line.startsWith("| Situation |"))
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))

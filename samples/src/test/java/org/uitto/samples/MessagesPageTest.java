@@ -30,12 +30,14 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SentMessage;
 import org.uitto.replicated.Timers;
+import org.uitto.samples.docs.Block;
 import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** Runs the saga and the commands of docs/guide/messages.md. */
 @Timeout(300)
 class MessagesPageTest {
+    private static final String PAGE = "docs/guide/messages.md";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SETTINGS = "uitto.messages.max-attempts = 2\n";
 
@@ -200,6 +202,42 @@ class MessagesPageTest {
                             join(messages.status("entities-Stock", TIMEOUT)).inboxCount() == 0);
             assertEquals(1, join(sharding.entityRefFor(Stock.KEY, "tea").ask(Stock.Count::new, TIMEOUT)));
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void theCommandsRetryOrDiscardAParkedMessage(@TempDir Path folder) throws IOException {
+        Config settings =
+                ConfigFactory.parseString(SETTINGS).withFallback(OneNode.patientSettings(folder, LoopbackPorts.one()));
+        try (NodeInThisProcess node = NodeInThisProcess.start(folder, settings)) {
+            AtomicBoolean isBroken = new AtomicBoolean(true);
+            ClusterSharding sharding = ClusterSharding.get(node.system());
+            sharding.init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
+            sharding.init(Entity.of(Stock.KEY, context -> new Stock(isBroken)));
+            var first = sharding.entityRefFor(Order.KEY, "order-1");
+
+            park(node, first);
+            node.runAsShown(Block.with(PAGE, "messages --config"));
+            isBroken.set(false);
+            node.runAsShown(Block.with(PAGE, "messages retry"));
+            waitAtMost(TIMEOUT).until(() -> join(first.ask(Order.GetPhase::new, TIMEOUT)) == Order.Phase.CONFIRMED);
+
+            isBroken.set(true);
+            park(node, sharding.entityRefFor(Order.KEY, "order-2"));
+            node.runAsShown(Block.with(PAGE, "messages discard"));
+            isBroken.set(false);
+            var messages = Raft.get(node.system()).operations().messages();
+            assertEquals(0, join(messages.status("entities-Stock", TIMEOUT)).inboxCount());
+            assertEquals(1, join(sharding.entityRefFor(Stock.KEY, "tea").ask(Stock.Count::new, TIMEOUT)));
+        }
+    }
+
+    private static void park(NodeInThisProcess node, EntityRef<Order.Command> order) {
+        var messages = Raft.get(node.system()).operations().messages();
+        place(order, Duration.ofHours(1), Order.Phase.RESERVING);
+        waitAtMost(TIMEOUT)
+                .until(() -> join(messages.status("entities-Stock", TIMEOUT)).parkedCount() == 1
+                        && join(messages.status("entities-Order", TIMEOUT)).outboxCount() == 0);
     }
 
     private static void place(EntityRef<Order.Command> order, Duration limit, Order.Phase expected) {

@@ -1,5 +1,6 @@
 package org.uitto.samples;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
@@ -7,10 +8,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.samples.docs.Block;
+import org.uitto.samples.docs.DocumentedCommand;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.server.LoopbackPorts;
 
@@ -38,6 +42,18 @@ record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoC
 
     private CommandRun status() {
         return CommandRun.of("status", "--timeout", "60", "--config", client.toString());
+    }
+
+    /** Runs the operator commands of a page's block against this node, and compares their output. */
+    void runAsShown(Block block) {
+        for (DocumentedCommand shown : DocumentedCommand.of(block)) {
+            CommandRun run = CommandRun.ofOperator(Stream.of((shown.command() + " --timeout 60").split(" "))
+                    .skip(1)
+                    .map(word -> word.equals("config/client.conf") ? client.toString() : word)
+                    .toArray(String[]::new));
+            assertEquals(0, run.exitCode(), run::toString);
+            shown.assertPrinted(run.out());
+        }
     }
 
     String contact() {

@@ -24,6 +24,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.samples.ErasurePageTest.Customer;
+import org.uitto.samples.docs.Block;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** Runs {@code retire} on a node with the embedded journal and the disk store. */
@@ -81,6 +82,19 @@ class RetireCommandTest {
             assertEquals(
                     1,
                     sharding.count(Customer.KEY, TIMEOUT).toCompletableFuture().join());
+        }
+    }
+
+    @Test
+    void printsWhatThePageShows() throws IOException {
+        try (NodeInThisProcess node = start(ErasurePageTest.REGISTRATIONS)) {
+            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
+            move(node, "anna", "1 Hidden Lane");
+        }
+        try (NodeInThisProcess node = start("")) {
+            node.runAsShown(Block.with("docs/operate/upgrade.md", "retire Customer"));
+
+            assertEquals(List.of(), traces());
         }
     }
 

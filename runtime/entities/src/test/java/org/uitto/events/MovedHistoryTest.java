@@ -2,7 +2,9 @@ package org.uitto.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +32,7 @@ import org.uitto.backup.Restore;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.SnapshotOutcome;
 
@@ -43,12 +46,13 @@ class MovedHistoryTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final LoopbackCluster cluster =
-            new LoopbackCluster(ConfigFactory.parseString("""
+    private static final Config SHARED = ConfigFactory.parseString("""
                     uitto.log.snapshot-store = "uitto.snapshot-store"
                     uitto.snapshot.retained-log-bytes = 1 B
                     uitto.proxy.give-up-after = 90 s
-                    """), "a", "d").withJoining("d");
+                    """);
+
+    private LoopbackCluster cluster = new LoopbackCluster(SHARED, "a", "d").withJoining("d");
 
     @AfterEach
     void stop() {
@@ -124,6 +128,44 @@ class MovedHistoryTest {
                 joined(operations.changeMembers(NAME, change, PATIENCE)).result());
         cluster.stop("a");
         assertEventsUpTo(30, "d");
+    }
+
+    /** The runbook's procedure for a change that waits for events that only a lost member may have. */
+    @Test
+    void aChangeThatWaitsForALostMemberIsCancelledAndRepeated() throws Exception {
+        cluster.close();
+        cluster = new LoopbackCluster(SHARED, "a", "b", "c", "d").withJoining("d");
+        Operations first = start("a", settings("a", "log"));
+        start("b", settings("b", "log"));
+        start("c", settings("c", "all"));
+        add(1, 30);
+        for (String node : List.of("a", "b")) {
+            joined(Raft.get(cluster.system(node))
+                    .<Counter.Command, Long>read(NAME, Consistency.linearizable(), Counter.GetValue::new, PATIENCE));
+            joined(first.takeSnapshot(NAME, cluster.contact(node), PATIENCE));
+        }
+        List.of("a", "b", "c").forEach(cluster::stop);
+        Operations operations = start("a", settings("a", "all"));
+        start("b", settings("b", "all"));
+        start("d", settings("d", "all"));
+        add(31, 31);
+        NodeId lost = new NodeId("c");
+        NodeId added = new NodeId("d");
+        Member address = Member.at(cluster.contact("d"));
+        MembershipChange none = MembershipChange.NONE;
+        waitAtMost(PATIENCE)
+                .until(
+                        () -> joined(operations.changeMembers(
+                                NAME, none.replacing(lost, added, address), Duration.ofSeconds(3))),
+                        outcome -> outcome.reason().contains("event history"));
+
+        for (MembershipChange step : List.of(none.removing(added), none.removing(lost), none.adding(added, address))) {
+            MembershipOutcome outcome = joined(operations.changeMembers(NAME, step, PATIENCE));
+            assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
+        }
+
+        cluster.stop("b");
+        assertEquals(LongStream.rangeClosed(1, 32).sum(), LoopbackCluster.increment(cluster.system("d"), NAME, 32));
     }
 
     @Test

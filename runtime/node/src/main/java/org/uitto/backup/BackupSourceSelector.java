@@ -35,7 +35,7 @@ final class BackupSourceSelector {
         } else if (!areOneHistory(leaders)) {
             throw new UnusableBackupException("Different groups named " + group + " have leaders, at "
                     + leaders.stream().map(Source::contact).toList()
-                    + ". Stop the nodes of the wrong one, or remove them from the contact points.");
+                    + ". Stop the nodes of the wrong one; see \"Two groups of one name\" in docs/operate/runbook.md.");
         }
         return replicas.stream()
                 .filter(replica -> mayBeOneHistory(leaders.get(0), replica))

@@ -18,6 +18,9 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -201,6 +204,36 @@ class TracesTest {
                             .filter(write -> node.equals(write.getAttributes().get(SpanAttributes.NODE)))
                             .count());
         }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aTraceHasTheSpansThatThePageShows() throws IOException {
+        for (String name : List.of("a", "b", "c", "client")) {
+            ActorSystem<Void> system = cluster.system(name);
+            UittoTracing.bind(system, openTelemetry);
+        }
+        String page = Files.readString(Path.of("../../docs/operate/tracing.md"));
+
+        waitAtMost(TIMEOUT).untilAsserted(() -> {
+            Span caller = inSpan(() -> increment().toCompletableFuture().join());
+            increment().toCompletableFuture().join(); // Gives the slowest node time for its write.
+            String tree = treeOf(span(caller, "caller"), spans(caller));
+            assertTrue(page.contains("```\n" + tree + "```"), tree);
+        });
+    }
+
+    /** Lists a span and, indented, its descendants: the writes by node, after the other spans in the order of their start. */
+    private static String treeOf(SpanData parent, List<SpanData> all) {
+        Function<SpanData, String> writer = span -> span.getName().equals(WRITE)
+                ? " on node " + span.getAttributes().get(SpanAttributes.NODE)
+                : "";
+        return parent.getName() + writer.apply(parent) + "\n"
+                + all.stream()
+                        .filter(span -> span.getParentSpanId().equals(parent.getSpanId()))
+                        .sorted(Comparator.comparing(writer).thenComparing(SpanData::getStartEpochNanos))
+                        .map(span -> treeOf(span, all).indent(2))
+                        .collect(Collectors.joining());
     }
 
     /** Waits for at least the leader's write span. */

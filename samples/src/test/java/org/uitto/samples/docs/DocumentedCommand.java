@@ -1,5 +1,7 @@
 package org.uitto.samples.docs;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -11,7 +13,7 @@ import java.util.regex.Pattern;
  * <p>In the output, three dots match anything. Random and measured values may differ (numbers with their units, and
  * storage ids), and so may line breaks.
  */
-record DocumentedCommand(String command, String output) {
+public record DocumentedCommand(String command, String output) {
     private static final String PROMPT = "$ ";
     private static final String UNIT = "(?: (?:ms|s|B|KiB|MiB)\\b)?";
     private static final String ADDRESS = "127\\.0\\.0\\.1:\\d+";
@@ -23,7 +25,7 @@ record DocumentedCommand(String command, String output) {
             + ")|(?<number>" + NUMBER + ")|(?<space>\\s+)|[^\\s\\d.<]+|.");
 
     /** Returns the commands of a block. In a block without a prompt, each line is a command and any output matches. */
-    static List<DocumentedCommand> of(Block block) {
+    public static List<DocumentedCommand> of(Block block) {
         List<String> lines = block.text().lines().toList();
         if (lines.stream().noneMatch(line -> line.startsWith(PROMPT))) {
             return lines.stream()
@@ -45,6 +47,13 @@ record DocumentedCommand(String command, String output) {
     /** Whether {@code actual} matches the documented output. */
     boolean matches(String actual) {
         return pattern(output).matcher(actual.strip()).matches();
+    }
+
+    /** Fails unless {@code actual} matches the documented output. */
+    public void assertPrinted(String actual) {
+        assertTrue(
+                matches(actual),
+                () -> "For " + command + ", the page shows\n" + output + "but the output is\n" + actual);
     }
 
     /** Converts documented output to a pattern. */

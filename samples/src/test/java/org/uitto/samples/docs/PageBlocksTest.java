@@ -119,7 +119,6 @@ class PageBlocksTest {
                     awaitLoggedBy("b", block);
                     assertTrue(checkout.logOf("b").contains(" b/counter "), "the node and the group are in each line");
                 }),
-                new Step(UPGRADE, "upgrade --yes", after(PageBlocksTest::awaitHealthy)),
                 new Step(RUNBOOK, "journal verify data/a/journal\nIntact", after(PageBlocksTest::stopAll)),
                 new Step(RUNBOOK, "journal dump", runs()),
                 new Step(RUNBOOK, "journal verify data/a/journal\nDAMAGE", after(PageBlocksTest::corruptA, 1)),

@@ -1,6 +1,7 @@
 package org.uitto.samples.moving;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -10,9 +11,25 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.projection.ProjectionBehavior;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.javadsl.ProjectionManagement;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,12 +41,15 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.importing.EntityImport;
 import org.uitto.entity.importing.ImportOutcome;
 import org.uitto.internal.testing.OneNode;
+import org.uitto.query.javadsl.ReplicatedReadJournal;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Account.Deposit;
 import org.uitto.samples.accounts.Account.Look;
 import org.uitto.samples.accounts.Account.Paid;
 import org.uitto.samples.accounts.Account.State;
+import org.uitto.samples.docs.Block;
 import org.uitto.samples.moving.FormerAccount.Deposited;
+import org.uitto.samples.shop.Transaction;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
@@ -55,7 +75,10 @@ class MovedAccountsTest {
     @BeforeEach
     void start() {
         former = new FormerBank(folder);
-        settings = FormerBank.journal(folder).withFallback(OneNode.settings(folder, LoopbackPorts.one()));
+        settings = ConfigFactory.parseString(
+                        "pekko.projection { jdbc.dialect = h2-dialect, management.operation-timeout = 60 s }")
+                .withFallback(FormerBank.journal(folder))
+                .withFallback(OneNode.settings(folder, LoopbackPorts.one()));
         node = ActorSystem.create(Behaviors.empty(), "page", settings);
         ClusterSharding.get(node).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
     }
@@ -95,12 +118,62 @@ class MovedAccountsTest {
 
         assertEquals(new ImportOutcome(2, 3, 0, Map.of()), first);
         assertEquals(new ImportOutcome(3, 2, 0, Map.of()), last);
+        assertEquals(
+                Block.with("docs/guide/importing-events.md", "entities are complete")
+                        .text(),
+                first + "\n" + last);
         assertEquals(List.of(77L, 5L, 1L), List.of(balanceOf("anna"), balanceOf("bert"), balanceOf("cleo")));
         long balance = get(ClusterSharding.get(node)
                 .entityRefFor(Account.KEY, "anna")
                 .<Long>askWithStatus(replyTo -> new Deposit(3, replyTo), TIMEOUT));
         assertEquals(80, balance);
         assertEquals(new ImportOutcome(3, 0, 0, Map.of()), get(accounts.finish()));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aKeptReadModelGetsOnlyTheEventsAfterTheImport() throws Exception {
+        get(former.pay("anna", List.of(100L, -30L)));
+        get(translated(EntityImport.of(node, Account.KEY, "jdbc-read-journal")).finish());
+        ActorSystem<Void> system = node;
+        ProjectionId id = ProjectionId.of("balances", "all");
+        var ignoring = startProjection(id, "ignoring", event -> {});
+
+        var journal = PersistenceQuery.get(system)
+                .getReadJournalFor(ReplicatedReadJournal.class, ReplicatedReadJournal.Identifier());
+        CompletionStage<Done> stored = journal.currentEventsBySlices("Account", 0, 1023, Offset.noOffset())
+                .runWith(Sink.last(), system)
+                .thenCompose(last -> ProjectionManagement.get(system).updateOffset(id, last.offset()));
+        get(stored);
+        ignoring.tell(ProjectionBehavior.stopMessage());
+        TestProbe.create(system).expectTerminated(ignoring, TIMEOUT);
+
+        List<Object> handled = new CopyOnWriteArrayList<>();
+        startProjection(id, "real", handled::add);
+        get(ClusterSharding.get(node)
+                .entityRefFor(Account.KEY, "anna")
+                .<Long>askWithStatus(replyTo -> new Deposit(3, replyTo), TIMEOUT));
+        waitAtMost(TIMEOUT).until(() -> !handled.isEmpty());
+        assertEquals(List.of(new Paid(3)), handled);
+    }
+
+    private ActorRef<ProjectionBehavior.Command> startProjection(ProjectionId id, String name, Consumer<Object> handler)
+            throws Exception {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:offsets-" + folder.getFileName() + ";DB_CLOSE_DELAY=-1");
+        get(JdbcProjection.createTablesIfNotExists(() -> new Transaction(database), node));
+        return node.systemActorOf(
+                ProjectionBehavior.create(JdbcProjection.exactlyOnce(
+                        id,
+                        EventSourcedProvider.<Object>eventsBySlices(
+                                node, ReplicatedReadJournal.Identifier(), "Account", 0, 1023),
+                        () -> new Transaction(database),
+                        () -> JdbcHandler.fromFunction((session, envelope) -> {
+                            handler.accept(envelope.event());
+                        }),
+                        node)),
+                name,
+                Props.empty());
     }
 
     /** The importing process stops midway, and another one completes the import. */

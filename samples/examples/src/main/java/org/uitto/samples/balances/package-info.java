@@ -1,4 +1,4 @@
-/** A projection of account events into a PostgreSQL table of balances. Quoted in docs/guide/projections.md. */
+/** A projection of account events into a PostgreSQL table of balances. See docs/reference/events.md. */
 @NullMarked
 package org.uitto.samples.balances;
 

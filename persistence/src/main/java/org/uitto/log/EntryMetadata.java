@@ -66,6 +66,9 @@ public final class EntryMetadata {
     /** In a snapshot of the heap store, from protocol version 5: the views that its replica has built, in the format of their checksums. */
     public static final int VIEW_CHECKSUMS = 27;
 
+    /** In a snapshot, from protocol version 6: the migrations with which the state was computed, and its origin after a rollback. */
+    public static final int STATE_ORIGIN = 29;
+
     /** The empty metadata. */
     public static final EntryMetadata NONE = new EntryMetadata(new TreeMap<>());
 

@@ -137,6 +137,14 @@ public final class JacksonMigrations {
         return isNewer;
     }
 
+    /** Returns the version that {@code serializer} writes for a class; 1 unless it is Jackson's and has a migration. */
+    public int versionOf(Serializer serializer, String className) {
+        return JacksonMapper.of(serializer)
+                .map(mapper -> migrationsIn(mapper.settings(system)).get(className))
+                .map(this::currentVersionOf)
+                .orElse(1);
+    }
+
     private int currentVersionOf(Object migrationClass) {
         Object migration = system.dynamicAccess()
                 .createInstanceFor(migrationClass.toString(), List$.MODULE$.empty(), ClassTag$.MODULE$.AnyRef())

@@ -177,10 +177,22 @@ public final class ClassVersions {
         return registry.hasRemovedFields();
     }
 
-    /** Returns the fields that the application's class with this id declares as removed. */
-    public List<String> removedFieldsOf(int id) {
-        ClassSchema own = id < RegisteredType.FIRST_USER_ID ? null : registry.local(id);
-        return own == null ? List.of() : own.removedFields();
+    /** Returns whether a migration that the class with this id no longer has may have read a field. */
+    public boolean isSourceOfMigration(int id, String field) {
+        ClassSchema own = registry.local(id);
+        return own != null
+                && !registry.isRemovedWithoutMigration(id, field)
+                && (own.oldestReadable() > 1
+                        || Stream.concat(readings.stream(), ignored.stream())
+                                .anyMatch(each ->
+                                        own.equals(registry.local(each.reader().id()))
+                                                && each.inputs().contains(field)));
+    }
+
+    /** Returns the application's class with this id, if Kryo writes it field by field. */
+    public Optional<Class<?>> classOf(int id) {
+        return Optional.ofNullable(
+                id < RegisteredType.FIRST_USER_ID || registry.local(id) == null ? null : registry.classOf(id));
     }
 
     /** Returns whether the local class with this id declares a field as removed. */

@@ -71,12 +71,21 @@ class ReleaseTest {
     @Removed("credit")
     record Dropped(int level) implements Account {}
 
+    /** Keeps a copy of the level in a field that {@link Credit} has added. */
+    record Filled(int level, long credit) implements Account {
+        Filled {
+            credit = credit == 0 ? level * 100L : credit;
+        }
+    }
+
     record Retyped(String level, String credit) implements Account {}
 
     private record Release(LongFunction<Account> events, UnaryOperator<Account> handler) {
         static final Release PLAIN = new Release(credit -> new Plain(1), event -> event);
         static final Release CREDIT = new Release(credit -> new Credit(1, credit), event -> event);
         static final Release DROPPED = new Release(credit -> new Dropped(1), event -> event);
+        static final Release UNFILLED = new Release(CREDIT.events, event -> new Credit(2, 0));
+        static final Release FILLED = new Release(credit -> new Filled(1, credit), event -> new Filled(2, 0));
         static final Release RETYPED = new Release(credit -> new Retyped("", ""), event -> event);
         static final Release FAULTY = new Release(CREDIT.events, event -> {
             throw new IllegalStateException("faulty handler");
@@ -176,6 +185,66 @@ class ReleaseTest {
         deploy("c", Release.CREDIT);
         lead("c");
         assertCredit(500);
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void replicasAgreeAfterTheRollbackOfAFilledField(String kind) {
+        store = kind;
+        List.of("a", "b", "c").forEach(node -> addresses.put(node, "127.0.0.1:" + PortAllocator.next()));
+        addresses.keySet().forEach(node -> restart(node, Release.FILLED));
+        addresses.keySet().forEach(this::awaitReady);
+        for (String node : addresses.keySet()) { // No two snapshots have the same entities.
+            lead(node);
+            grant("of-" + node, 1);
+            snapshot(node);
+        }
+
+        addresses.keySet().forEach(node -> deploy(node, Release.UNFILLED));
+
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> addresses.keySet().stream()
+                                .map(node -> status(node).stateDigest())
+                                .distinct()
+                                .toList(),
+                        digests -> digests.size() == 1 && !digests.contains(""));
+        for (String node : addresses.keySet()) {
+            lead(node);
+            assertEquals(new Credit(2, 200).toString(), grant("of-a", READ));
+            assertEquals(new Credit(2, 0).toString(), grant("of-b", READ));
+            assertEquals(new Credit(2, 0).toString(), grant("of-c", READ));
+        }
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void theRollbackOfAFinishedRemovalIsRefused(String kind) {
+        store = kind;
+        startWithCredit(READ, "a");
+        deploy("a", Release.DROPPED);
+        grant("anna", 0);
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> status("a").group(),
+                        group -> group.log().snapshot().isPresent()
+                                && group.disk().writesUnderWay() == 0);
+
+        restart("a", Release.CREDIT);
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> reasons("a").toString(),
+                        text -> text.contains("lacks credit of") && text.contains("can no longer be rolled back"));
+
+        deploy("a", Release.DROPPED);
+        assertEquals(new Dropped(1).toString(), grant("anna", READ));
+
+        deploy("a", Release.PLAIN); // Without the annotation, the name becomes free for a new field.
+        snapshot("a");
+        deploy("a", Release.CREDIT);
+        assertCredit(0);
     }
 
     @Tag("thorough")

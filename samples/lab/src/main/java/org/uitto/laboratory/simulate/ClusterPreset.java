@@ -52,6 +52,7 @@ public enum ClusterPreset {
                                                 Operation.REBUILD,
                                                 Operation.ERASE,
                                                 Operation.MOVE,
+                                                Operation.CHANGE_STORE,
                                                 Operation.BACKUP))))
                         .limit(3)
                         .flatMap(pair -> pair)

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,8 @@ final class ActiveEntityCache<Command> {
     private @Nullable ViewFunctions views;
     private boolean hasLoggedPassivationFailure;
     private boolean hasLoggedLostChange;
+    private Consumer<Class<?>> stateClasses = type -> {};
+    private Class<?> lastStateClass = Void.class;
 
     /** The number of events of each class that were applied in place, up to {@link #FIRST_EVENTS}. */
     private final Map<Class<?>, Integer> eventCounts = new HashMap<>();
@@ -289,7 +292,7 @@ final class ActiveEntityCache<Command> {
                 eventCounts.merge(change.event().getClass(), isNewClass ? 1 : 0, Integer::sum);
             }
         } else {
-            record = EntityRecord.of(instance.runner().toSnapshot(state), times, sequenceNr);
+            record = EntityRecord.of(observed(instance.runner().toSnapshot(state)), times, sequenceNr);
             if (!before.hasChanged || isMemoryFull.getAsBoolean()) {
                 passivate(record);
             }
@@ -322,6 +325,18 @@ final class ActiveEntityCache<Command> {
                 instance.runner().toSnapshot(applied.state()), applied.event().sequenceNr());
         passivate(record);
         return record;
+    }
+
+    void observeStateClasses(Consumer<Class<?>> observer) {
+        stateClasses = observer;
+    }
+
+    private Object observed(Object state) {
+        if (state != null && state.getClass() != lastStateClass) {
+            lastStateClass = state.getClass();
+            stateClasses.accept(lastStateClass);
+        }
+        return state;
     }
 
     private EntityInstance<Command> detachedInstance(String id) {

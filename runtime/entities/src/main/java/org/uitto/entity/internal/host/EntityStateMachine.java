@@ -103,6 +103,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active), views);
         this.events =
                 new EntityEventHandler<>(key, codec, active, store.versions().differences());
+        if (context.storage() != null) {
+            active.observeStateClasses(context.storage().onStateClass());
+        }
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(context, key, events, groupCount);
         this.timers = new EntityTimers<>(key, invoker::startForTimer, events::speculate, context.clock());
@@ -397,8 +400,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             mailboxes = null;
             onLeadership(null);
         } else {
-            if (signal instanceof ReplicaSignal.Applied
-                    && context.isStateTrusted().getAsBoolean()) {
+            if (signal instanceof ReplicaSignal.Applied) {
                 passOn(entities);
             }
             groupCount.onCommitted(entities);
@@ -429,12 +431,14 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     /** Offers the committed state to the splits of this node. */
     @SuppressWarnings("ReferenceEquality") // Comparing the entities of a handover would be slow.
     private void passOn(EntityTable entities) {
-        if (setup.usage() != null) {
+        if (setup.usage() != null && context.isStateTrusted().getAsBoolean()) {
             setup.usage().onCommitted(entities);
         }
-        if (entities.splitState() != passedOn) {
-            passedOn = entities.splitState();
-            setup.handovers().update(entities);
+        if (entities.splitState() != passedOn && context.storage() != null) {
+            context.storage().handOver().get().ifPresent(committed -> {
+                passedOn = entities.splitState();
+                setup.handovers().update(committed.withState(entities));
+            });
         }
     }
 

@@ -246,7 +246,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
      *     differed
      */
     public void onReplaced(long index, boolean wasEqual) {
-        wasReplaced = !isLost();
+        wasReplaced = isDiverged() || wasEqual;
         replacedUpToIndex = index;
         markHealthy();
         if (wasEqual) {

@@ -19,7 +19,7 @@ public record StateMachineDefinition<Command, Event, State>(
         EntityAddressing addressing,
         Class<?> behaviorClass,
         boolean hasViews,
-        @Nullable Supplier<CompletionStage<?>> inheritedState) {
+        @Nullable Supplier<CompletionStage<InheritedState>> inheritedState) {
     /** A behavior that stands for another state machine than a single actor. */
     public interface Provider<Command, Event, State> {
         StateMachineDefinition<Command, Event, State> definition();

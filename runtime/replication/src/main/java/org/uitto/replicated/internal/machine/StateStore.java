@@ -1,11 +1,13 @@
 package org.uitto.replicated.internal.machine;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.schema.VersionDifferences;
@@ -27,6 +29,8 @@ public interface StateStore<State> {
      * @param roomCheck throws if the heap is exhausted; for any thread
      * @param requestSnapshot starts a snapshot as soon as one is possible
      * @param isVersionKnown whether the replica has received the group's protocol version
+     * @param onStateClass receives the class of each state that a handler has returned, in its stored form
+     * @param handOver returns the committed state for a new group; empty if the state has diverged, or lacks events
      */
     record Setup(
             String group,
@@ -35,7 +39,9 @@ public interface StateStore<State> {
             Consumer<StoreException> onFailure,
             Runnable roomCheck,
             Runnable requestSnapshot,
-            BooleanSupplier isVersionKnown) {}
+            BooleanSupplier isVersionKnown,
+            Consumer<Class<?>> onStateClass,
+            Supplier<Optional<InheritedState>> handOver) {}
 
     /** The value of a snapshot, and the files in its folder. It has none if the value is the whole state.
      *

@@ -12,6 +12,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.state.RemovedFields;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.StateMachineNotification.Committed;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
@@ -113,8 +114,10 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
     private Behavior<ReplicaInput> onIncompleteSnapshot(SnapshotRestored restored) {
         String reason = "The snapshot of this replica lacks " + replica.applied.skipped()
                 + ", because another release of the application has written it. The replica serves nothing until it has copied"
-                + " the state of a peer. If no peer has the complete state, those values are lost: run that release"
-                + " with @Removed for these fields, take a snapshot on each node, and deploy this one again.";
+                + " the state of a peer. If no peer has the complete state, "
+                + (replica.applied.skipped().all().stream().allMatch(RemovedFields::hasNamed)
+                        ? "the removal can no longer be rolled back: deploy a release without these fields, or restore an earlier backup; see docs/operate/releases.md."
+                        : "those values are lost: run that release with @Removed for these fields, take a snapshot on each node, and deploy this one again.");
         getContext().getLog().warn(reason);
         replica.applied.passToStore(); // The store closes only a state that it has been given.
         replica.applied.discard();
@@ -160,6 +163,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         }
         State before = replica.applied.state();
         long beforeIndex = replica.applied.index();
+        long beforeOrigin = replica.applied.origin();
         SnapshotRestored restored = replaced.restored();
         LogPosition last = restored.position();
         try {
@@ -178,7 +182,9 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                     ApplicationExceptionPolicy.contain(e));
         }
 
-        boolean wasEqual = replica.applied.index() == beforeIndex && isEqual(before, replica.applied.state());
+        boolean wasEqual = replica.applied.origin() == beforeOrigin
+                && replica.applied.index() == beforeIndex
+                && isEqual(before, replica.applied.state());
         replica.repair.onReplaced(replica.applied.index(), wasEqual);
         if (wasEqual) {
             replica.comparison.withdraw();

@@ -12,7 +12,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
+import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.machine.InheritedState;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
@@ -45,6 +47,9 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
     private boolean isCheckDue;
     private int checkCount;
     private boolean hasFailedToInherit;
+
+    /** The state that this node's replica of the parent group has offered last. */
+    private @Nullable InheritedState offered;
 
     /** The index of a snapshot that Raft has, but that cannot be used. */
     private long lostSnapshotIndex;
@@ -114,6 +119,10 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
     }
 
     private Behavior<ReplicaInput> onInherited(ReplicaInput.StateInherited inherited) {
+        if (inherited.state() instanceof InheritedState offer) {
+            offered = offer;
+            return onInherited(new ReplicaInput.StateInherited(offer.state(), false));
+        }
         StateStore<State> store = replica.machine.store();
         if (store != null && store.usesDisk() && !inherited.isOpened()) {
             SnapshotFolders folders = replica.setup.folders();
@@ -122,6 +131,7 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
                     true);
             return this;
         }
+        replica.applied.inheritMetadata(Objects.requireNonNull(offered));
         replica.applied.inherit(inherited.state());
         return handleNotices(follow(deferred));
     }

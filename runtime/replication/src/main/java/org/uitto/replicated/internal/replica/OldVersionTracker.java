@@ -75,6 +75,14 @@ final class OldVersionTracker implements VersionObserver {
     /** The {@link ClassVersions#count} at the last snapshot that was started here. */
     private int recordedCount;
 
+    /** The inputs of the last search for removed fields. */
+    private List<Object> searched = List.of();
+
+    private boolean namesOtherRemovals;
+
+    /** Whether no snapshot is started, because it would prevent the rollback of a release that cannot read all data. */
+    private boolean keepsRemovedValues;
+
     OldVersionTracker(
             ActorContext<ReplicaInput> context,
             CommittedState<?, ?> applied,
@@ -97,11 +105,13 @@ final class OldVersionTracker implements VersionObserver {
         hasNewerData |= isNewer;
         hasAppliedOtherEvents = true;
         events.add(className, index);
+        applied.classes().add(className);
     }
 
     @Override
     public void onOtherStateVersion(String className, boolean isNewer) {
         hasNewerData |= isNewer; // A snapshot of this node might lack data.
+        applied.classes().add(className);
         replacedAtIndex.put(className, Math.max(applied.index(), Math.max(restoredIndex, snapshots.latestIndex()) + 1));
     }
 
@@ -126,25 +136,43 @@ final class OldVersionTracker implements VersionObserver {
         boolean hasOldData = hasOldStates
                 || (!events.classNames().isEmpty() && !applied.isReplaying())
                 || (finished != null && !finished.found.isEmpty());
-        if (hasOldData
-                || hasAppliedOtherEvents
-                || classes.hasRemovedFields()
-                || stored.unreadable().count() > 0) {
+        boolean hasUnreadable = stored.unreadable().count() + unreadableCommands.count() > 0;
+        searchRemovedFields(hasUnreadable);
+        if (hasOldData || hasAppliedOtherEvents || applied.origin() != 0 || namesOtherRemovals || hasUnreadable) {
             rollout.start();
         }
-        boolean mayConvert = rollout.isComplete() && !stored.isPostponed();
+        boolean mayConvert = rollout.isComplete() && !stored.isPostponed() && !keepsRemovedValues;
         if (mayConvert) {
             startSnapshotIfDue(hasOldData, stored.isRewriting());
         }
         snapshots.setPostponed(!mayConvert && (hasOldStates || hasAppliedOtherEvents) && !memory.isReached());
     }
 
+    /** A snapshot must name them when the rollout is complete. Otherwise a rollback would read their defaults from the log. */
+    private void searchRemovedFields(boolean hasUnreadable) {
+        int nameCount = applied.classes().nameCount();
+        if (nameCount == 0 && !classes.hasRemovedFields()) {
+            return;
+        }
+        boolean isRolledOut = rollout.isComplete();
+        Set<String> ofEvents = Set.copyOf(events.classNames());
+        List<Object> inputs = List.of(
+                nameCount, applied.schemas().schemas(), isRolledOut, hasUnreadable, ofEvents, snapshots.latestIndex());
+        if (!snapshots.isInProgress() && !inputs.equals(searched)) {
+            searched = inputs;
+            namesOtherRemovals =
+                    applied.updateRemovedFields(name -> isRolledOut && (hasUnreadable || ofEvents.contains(name)));
+            keepsRemovedValues = hasUnreadable && applied.wouldNameRemovedFields();
+        }
+    }
+
     private void startSnapshotIfDue(boolean hasOldData, boolean isRewriting) {
         boolean hasFoundMigration = events.isComplete() && !isRewriting && classes.count() != recordedCount;
-        if (applied.removedFields().takeOutdated()
+        if (namesOtherRemovals
                 || (hasOldData && !hasNewerData && (!hasStartedSnapshot || hasFoundMigration))
                 || (wasRewriting && !isRewriting && !replacedAtIndex.isEmpty())) {
             hasStartedSnapshot = true;
+            namesOtherRemovals = false;
             recordedCount = classes.count();
             snapshots.takeSoon();
         }

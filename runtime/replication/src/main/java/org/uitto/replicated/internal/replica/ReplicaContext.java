@@ -18,6 +18,7 @@ import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.divergence.SnapshotExchange;
 import org.uitto.replicated.internal.divergence.StateComparison;
 import org.uitto.replicated.internal.divergence.StateRepair;
+import org.uitto.replicated.internal.machine.InheritedState;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
@@ -125,7 +126,9 @@ final class ReplicaContext<Command, Event, State> {
                                 failure -> storeFailure = failure,
                                 memory::requireRoom,
                                 this::requestSnapshot,
-                                setup.version()::isKnown)),
+                                setup.version()::isKnown,
+                                this::onStateClass,
+                                this::handOver)),
                 new GroupMessages.Setup(peers.group(), self, setup.proxies()));
 
         setup.folders().onCorruption(failure -> execute(() -> storeFailure = failure));
@@ -230,6 +233,14 @@ final class ReplicaContext<Command, Event, State> {
 
     private void requestSnapshot() {
         snapshots.takeSoon();
+    }
+
+    private void onStateClass(Class<?> type) {
+        applied.classes().add(type.getName());
+    }
+
+    private Optional<InheritedState> handOver() {
+        return repair.error().isEmpty() ? applied.handOver() : Optional.empty();
     }
 
     private boolean isDisputed() {

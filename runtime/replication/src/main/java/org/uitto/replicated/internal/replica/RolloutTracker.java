@@ -28,10 +28,11 @@ import org.uitto.role.internal.RaftInput;
 
 /**
  * Finds out whether all members of the group run this node's release of the application; see {@code docs/internals/mechanisms/releases.md}.
- * It asks them only once something depends on that. Not thread-safe.
+ * It asks them only once something depends on that. After the rollback of a migration, it also copies the state with the lowest origin. Not thread-safe.
  */
 final class RolloutTracker {
     private static final Duration FIRST_INTERVAL = Duration.ofMillis(500);
+    private static final Duration COPY_INTERVAL = Duration.ofSeconds(2);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
     private final ReplicaContext<?, ?, ?> replica;
@@ -45,6 +46,16 @@ final class RolloutTracker {
     private boolean isRoundDue;
     private boolean isComplete;
     private boolean hasLogged;
+    private boolean isScheduled;
+
+    /** The origin that all members had in the last complete round. */
+    private long sharedOrigin;
+
+    /** The origin of this replica's state at the start of the round. */
+    private long roundOrigin;
+
+    private boolean hasOtherOrigin;
+    private boolean hasRequestedState;
 
     /** The voters to which this node may transfer its leadership in this round. */
     private Set<NodeId> successors = Set.of();
@@ -60,14 +71,22 @@ final class RolloutTracker {
 
     /** Starts to ask the members, unless it has. */
     void start() {
-        if (!isStarted) {
-            isStarted = true;
+        isStarted = true;
+        if (!isScheduled && isAsking()) {
+            interval = FIRST_INTERVAL;
             repeat();
         }
     }
 
+    private boolean isAsking() {
+        long origin = replica.applied.origin();
+        return isStarted && (!isComplete || (origin != 0 && origin != sharedOrigin));
+    }
+
     private void repeat() {
-        if (!isComplete) {
+        isScheduled = isAsking();
+        if (isScheduled) {
+            interval = hasRequestedState ? COPY_INTERVAL : interval;
             startRound();
             replica.actor.scheduleOnce(interval, replica.actor.getSelf(), new ReplicaInput.RunTask(this::repeat));
             interval = Collections.min(List.of(interval.multipliedBy(2), MAX_INTERVAL));
@@ -76,7 +95,7 @@ final class RolloutTracker {
 
     /** Asks the members now, if the replica is waiting for them. */
     void startRound() {
-        if (isStarted && !isComplete) {
+        if (isAsking()) {
             isRoundDue = true;
             replica.requestRaftStatus();
         }
@@ -85,7 +104,7 @@ final class RolloutTracker {
     void onRaftStatus(GroupStatus status) {
         Configuration members = status.configuration();
         if (!isRoundDue
-                || isComplete
+                || !isAsking()
                 || status.role() == GroupStatus.Role.NEWCOMER
                 || !members.isMember(status.node())) {
             return;
@@ -93,6 +112,9 @@ final class RolloutTracker {
         isRoundDue = false;
         successors = status.role() == GroupStatus.Role.LEADER ? Set.copyOf(members.voters()) : Set.of();
         awaited.clear();
+        roundOrigin = replica.applied.origin();
+        hasOtherOrigin = false;
+        hasRequestedState = false;
         if (Math.max(members.version(), replica.setup.version().get()) >= ProtocolVersion.SIXTH) {
             awaited.addAll(members.peersOf(status.node()));
         }
@@ -112,7 +134,10 @@ final class RolloutTracker {
             if (report.wantsReply()) {
                 send(report.from().contact(), own, false);
             }
-            if (!isStarted || isComplete) {
+            if (report.release() == own && report.origin() != replica.applied.origin()) {
+                onOtherOrigin(report);
+            }
+            if (!isAsking()) {
                 return;
             } else if (report.release() != own) {
                 onOtherRelease(report.from().node(), report.unreadableCount());
@@ -120,6 +145,31 @@ final class RolloutTracker {
                 complete();
             }
         });
+    }
+
+    /** Both states have all acknowledged values, so the replica serves until it has the copy. A leader cannot install one. */
+    private void onOtherOrigin(ReleaseReport report) {
+        hasOtherOrigin = true;
+        if (report.origin() > replica.applied.origin() || hasRequestedState || !hasUsableState()) {
+            return;
+        }
+        sharedOrigin = 0;
+        hasRequestedState = true;
+        start();
+        if (successors.size() > 1) {
+            replica.raft.tell(new RaftInput.TransferLeadership(
+                    Optional.of(report.from().node()).filter(successors::contains)));
+        }
+        replica.exchange.request(
+                report.from().contact(), Math.min(replica.applied.index(), replica.snapshots.latestIndex() + 1));
+    }
+
+    private boolean hasUsableState() {
+        return replica.applied.index() > 0
+                && replica.failure == null
+                && !replica.notices.isOpening()
+                && replica.repair.error().isEmpty()
+                && replica.applied.skipped().isEmpty();
     }
 
     private void onOtherRelease(NodeId peer, long unreadableCount) {
@@ -144,7 +194,7 @@ final class RolloutTracker {
 
     private void complete() {
         isComplete = true;
-        replica.applied.removedFields().onRolledOut();
+        sharedOrigin = hasOtherOrigin ? 0 : roundOrigin;
         replica.execute(() -> replica.applied.store().ifPresent(StateStore::onRolledOut));
     }
 
@@ -159,6 +209,7 @@ final class RolloutTracker {
                                 new Participant(replica.setup.self(), peers.contact()),
                                 own,
                                 unreadableCount,
+                                hasUsableState() ? replica.applied.origin() : Long.MAX_VALUE,
                                 wantsReply)));
     }
 

@@ -62,6 +62,7 @@ public final class StateComparisonCodec {
             writeParticipant(output, report.from());
             output.writeLong(report.release());
             output.writeVarLong(report.unreadableCount(), true);
+            output.writeVarLong(report.origin(), true);
             output.writeBoolean(report.wantsReply());
         } else {
             throw new KryoException("A replica-local message cannot be sent to another node: " + message);
@@ -88,7 +89,11 @@ public final class StateComparisonCodec {
                                 input.readBoolean());
                     case RELEASE_REPORT ->
                         new ReleaseReport(
-                                readParticipant(input), input.readLong(), input.readVarLong(true), input.readBoolean());
+                                readParticipant(input),
+                                input.readLong(),
+                                input.readVarLong(true),
+                                input.readVarLong(true),
+                                input.readBoolean());
                     default ->
                         throw new KryoException("Unknown state comparison message type " + kind
                                 + ". A newer version of Uitto wrote it: update this node");

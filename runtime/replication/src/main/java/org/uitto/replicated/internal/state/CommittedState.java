@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -33,6 +34,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.InheritedState;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.session.CommandEntry;
@@ -51,6 +53,7 @@ public final class CommittedState<Event, State> {
     private final EntityAddressing entities;
     private final ValueCodec codec;
     private final LogEventReader<Event, State> reader;
+    private final GroupClasses classes;
     private final RemovedFields removedFields;
     private final Set<ClassSchema> restoredSchemas = new LinkedHashSet<>();
 
@@ -70,6 +73,7 @@ public final class CommittedState<Event, State> {
     private Lineage lineage = Lineage.UNKNOWN;
     private long index;
     private long releaseIndex;
+    private long origin = StateOrigin.INITIAL;
     private int lastChangedSlice;
 
     /** Observes no-op entries, each after all preceding entries have been applied. */
@@ -95,7 +99,8 @@ public final class CommittedState<Event, State> {
         this.entities = entities;
         this.state = machine.emptyState();
         this.codec = codec;
-        this.removedFields = new RemovedFields(codec);
+        this.classes = new GroupClasses(codec.system());
+        this.removedFields = new RemovedFields(codec, classes);
         this.reader = new LogEventReader<>(machine, entities, codec, omissionListener);
     }
 
@@ -199,7 +204,7 @@ public final class CommittedState<Event, State> {
 
     /** Returns the present state and sessions, to be sampled, compared or stored. */
     public StateVersion<State> version() {
-        return new StateVersion<>(machine, diskStore(), state, sessions, index);
+        return new StateVersion<>(machine, diskStore(), state, sessions, index, origin);
     }
 
     /** Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot may be taken. */
@@ -396,8 +401,27 @@ public final class CommittedState<Event, State> {
         return all;
     }
 
-    public RemovedFields removedFields() {
+    RemovedFields removedFields() {
         return removedFields;
+    }
+
+    public GroupClasses classes() {
+        return classes;
+    }
+
+    /** See {@link RemovedFields#update}. */
+    public boolean updateRemovedFields(Predicate<String> oldClasses) {
+        return removedFields.update(classes.with(storedSchemas()), oldClasses);
+    }
+
+    /** Returns whether the next snapshot would name a removed field for the first time. */
+    public boolean wouldNameRemovedFields() {
+        return removedFields.hasUnnamed(classes.with(storedSchemas()));
+    }
+
+    /** Returns the {@linkplain StateOrigin origin} of the state; 0 unless a migration was rolled back. */
+    public long origin() {
+        return origin;
     }
 
     /** Returns the schemas of the terms before that of {@link #schemas()}. */
@@ -432,6 +456,21 @@ public final class CommittedState<Event, State> {
     /** Returns the schemas of the events in the term of {@link #index()}. */
     public PerTermEventSchemas schemas() {
         return schemas;
+    }
+
+    /** Returns the state for a new group; empty if whole events are missing. */
+    public Optional<InheritedState> handOver() {
+        storeVersions();
+        return reader.skipped.isBehind()
+                ? Optional.empty()
+                : Optional.of(new InheritedState(state, reader.skipped.all(), origin, classes.names()));
+    }
+
+    /** Takes over what is known about an inherited state. While it lacks fields, this replica takes no snapshot, so the other group keeps them. */
+    public void inheritMetadata(InheritedState inherited) {
+        origin = inherited.origin();
+        inherited.classNames().forEach(classes::restore);
+        inherited.skipped().forEach(omission -> reader.skip(Extent.PARTS, omission));
     }
 
     /** Replaces the empty state with one that the group has inherited. No entry may have been applied. */
@@ -484,14 +523,17 @@ public final class CommittedState<Event, State> {
         restoredSchemas.addAll(codec.readSchemas(ofState, 0, ofState.length).all());
         reader.skipped = new UnknownDataTracker();
         index = position.index();
+        origin = metadata.get(EntryMetadata.STATE_ORIGIN)
+                .map(new StateOrigin(codec, classes)::restore)
+                .orElse(StateOrigin.INITIAL);
         reader.versions.onRestoring(index);
         for (Omission omission : UnknownDataTracker.omissions(
                 metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
-            if (codec.canRepresent(omission)) {
+            if (removedFields.isNeeded(omission)) {
                 reader.skipped.record(Extent.SNAPSHOT, omission, Optional.empty());
-            } else if (codec.isDeclaredRemoved(omission)) {
+            } else if (RemovedFields.hasNamed(omission) || codec.isDeclaredRemoved(omission)) {
                 removedFields.onRestored(omission);
-            } else if (!RemovedFields.hasNamed(omission)) {
+            } else {
                 // An unknown class means that whole events are missing.
                 reader.skip(omission.part().isEmpty() ? Extent.EVENTS : Extent.PARTS, omission);
             }

@@ -1,76 +1,120 @@
 package org.uitto.replicated.internal.state;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.Removed;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.state.GroupClasses.Used;
 
 /**
- * Names the removed fields in a snapshot that must be taken before all members run the release. They are stored like skipped data, so a
- * release that still has such a field copies the state of a peer instead of reading the default. Thread-safe.
+ * Names the removed fields in each snapshot. They are stored like skipped data, so a release that still has such a field never reads its
+ * default from the snapshot. It copies the state of a peer, or serves nothing. Thread-safe.
  */
 public final class RemovedFields {
     private static final String CAUSE = " (declared with @Removed)";
 
     private final ValueCodec codec;
-    private final KryoCodec kryo;
+    private final GroupClasses classes;
 
     /** The fields that were already missing when they were declared as removed, which is how an operator accepts their loss. */
-    private final Set<Omission> givenUp = ConcurrentHashMap.newKeySet();
+    private final Set<Field> givenUp = ConcurrentHashMap.newKeySet();
 
-    private final AtomicBoolean isInSnapshot = new AtomicBoolean();
-    private volatile boolean isRolledOut;
+    /** The fields that the latest snapshot has named. */
+    private final Set<Field> named = ConcurrentHashMap.newKeySet();
 
-    RemovedFields(ValueCodec codec) {
+    /** Whether data of a class, by its name, may still need a migration that this release has removed. */
+    private volatile Predicate<String> needsMigration = name -> false;
+
+    /** @param part the name of the field, after that of its class and a dot if the class has no id */
+    private record Field(int classId, String part) {
+        static Field of(Omission omission) {
+            return new Field(omission.classId(), omission.part());
+        }
+
+        String className() {
+            return part.substring(0, part.lastIndexOf('.'));
+        }
+    }
+
+    RemovedFields(ValueCodec codec, GroupClasses classes) {
         this.codec = codec;
-        this.kryo = KryoCodec.get(codec.system());
+        this.classes = classes;
     }
 
-    public void onRolledOut() {
-        isRolledOut = true;
-    }
-
-    /** Returns true once for a snapshot that names fields although the rollout is complete. */
-    public boolean takeOutdated() {
-        return isRolledOut && isInSnapshot.getAndSet(false);
-    }
-
-    static boolean hasNamed(Omission omission) {
+    /** Returns whether {@code omission} is a removed field, and not one that its writer did not know. */
+    public static boolean hasNamed(Omission omission) {
         return omission.text().endsWith(CAUSE);
     }
 
-    /** Records that a restored snapshot lacks a field that this release declares as removed. */
+    /** Returns whether this release has the field or class that a snapshot lacks. */
+    boolean isNeeded(Omission omission) {
+        return omission.classId() != GroupClasses.NO_ID
+                ? codec.canRepresent(omission)
+                : classes.find(omission.classId(), Field.of(omission).className()).stream()
+                        .flatMap(type -> ClassModel.of(type).serializedFields().stream())
+                        .anyMatch(field -> omission.part().endsWith("." + field.name()));
+    }
+
+    /** Records that a restored snapshot lacks a field that its release, or this one, declares as removed. */
     void onRestored(Omission omission) {
-        if (hasNamed(omission)) {
-            isInSnapshot.set(true);
-        } else {
-            givenUp.add(omissionOf(omission.classId(), omission.part()));
+        Field field = Field.of(omission);
+        (hasNamed(omission) ? named : givenUp).add(field);
+        if (field.classId == GroupClasses.NO_ID) {
+            classes.restore(field.className());
         }
     }
 
-    /** Returns the fields to name in a snapshot whose state was computed from data with these schemas. */
-    List<Omission> forSnapshot(Collection<ClassSchema> schemas) {
-        if (isRolledOut || codec.protocolVersion() < ProtocolVersion.SIXTH) {
-            return List.of();
-        }
-        List<Omission> fields = schemas.stream()
-                .map(ClassSchema::id)
-                .distinct()
-                .sorted()
-                .flatMap(id -> kryo.versions().removedFieldsOf(id).stream().map(field -> omissionOf(id, field)))
-                .filter(omission -> !givenUp.contains(omission) && !codec.canRepresent(omission))
-                .toList();
-        isInSnapshot.set(!fields.isEmpty());
+    /**
+     * Returns whether the next snapshot would name other fields than the latest.
+     *
+     * @param oldClasses those whose migrations may have been removed too early. Their fields are not named, because the remedy is to restore them
+     */
+    boolean update(List<Used> used, Predicate<String> oldClasses) {
+        needsMigration = oldClasses;
+        return named.stream().anyMatch(this::mustBeRestorable) || hasUnnamed(used);
+    }
+
+    boolean hasUnnamed(List<Used> used) {
+        return removedFrom(used).anyMatch(omission -> !named.contains(Field.of(omission)));
+    }
+
+    private boolean mustBeRestorable(Field field) {
+        KryoCodec kryo = KryoCodec.get(codec.system());
+        return field.classId != GroupClasses.NO_ID
+                && needsMigration.test(kryo.nameOf(field.classId))
+                && kryo.versions().isSourceOfMigration(field.classId, field.part);
+    }
+
+    /** Returns the fields to name in a snapshot whose state was computed with these classes. */
+    List<Omission> forSnapshot(List<Used> used) {
+        List<Omission> fields = removedFrom(used).toList();
+        named.clear();
+        fields.forEach(omission -> named.add(Field.of(omission)));
         return fields;
     }
 
-    private Omission omissionOf(int classId, String field) {
-        return new Omission(classId, field, field + " of " + kryo.nameOf(classId) + CAUSE);
+    private Stream<Omission> removedFrom(List<Used> used) {
+        return codec.protocolVersion() < ProtocolVersion.SIXTH
+                ? Stream.empty()
+                : used.stream()
+                        .flatMap(RemovedFields::declaredBy)
+                        .filter(omission -> !givenUp.contains(Field.of(omission))
+                                && !isNeeded(omission)
+                                && !mustBeRestorable(Field.of(omission)));
+    }
+
+    private static Stream<Omission> declaredBy(Used used) {
+        String className = used.type().getName();
+        String prefix = used.id() == GroupClasses.NO_ID ? className + "." : "";
+        return Stream.ofNullable(used.type().getAnnotation(Removed.class))
+                .flatMap(removed -> Stream.of(removed.value()))
+                .map(field -> new Omission(used.id(), prefix + field, field + " of " + className + CAUSE));
     }
 }

@@ -345,6 +345,12 @@ public final class Snapshotter {
         List<Omission> omissions = new ArrayList<>(applied.skipped().all());
         Set<ClassSchema> used = applied.storedSchemas();
         RemovedFields removedFields = applied.removedFields();
+        GroupClasses classes = applied.classes();
+        classes.add(applied.state().getClass().getName());
+        applied.store().ifPresent(store -> store.versions().onDisk().forEach(classes::add));
+        StateOrigin origins = new StateOrigin(applied.codec(), classes);
+        long origin = applied.origin();
+        long index = applied.index();
         StateVersion<?> version = applied.version();
         return content -> {
             EntryMetadata withViews =
@@ -358,9 +364,12 @@ public final class Snapshotter {
                         schemas -> {
                             used.addAll(schemas.all());
                             SnapshotCodec.schemasOnDisk(content.state()).forEach(stored -> used.addAll(stored.all()));
-                            omissions.addAll(removedFields.forSnapshot(used));
+                            List<GroupClasses.Used> own = classes.with(used);
+                            omissions.addAll(removedFields.forSnapshot(own));
+                            EntryMetadata withOrigin = SnapshotCodec.with(
+                                    logMetadata, EntryMetadata.STATE_ORIGIN, origins.toBytes(origin, self, index, own));
                             return SnapshotCodec.with(
-                                    SnapshotCodec.with(logMetadata, EntryMetadata.CLASS_SCHEMAS, schemas.toBytes()),
+                                    SnapshotCodec.with(withOrigin, EntryMetadata.CLASS_SCHEMAS, schemas.toBytes()),
                                     EntryMetadata.OMISSIONS,
                                     UnknownDataTracker.toBytes(omissions));
                         },

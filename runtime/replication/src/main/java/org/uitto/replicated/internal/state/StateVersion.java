@@ -22,6 +22,7 @@ public final class StateVersion<State> {
     private final State state;
     private final Sessions sessions;
     private final long index;
+    private final long origin;
 
     /** @param diskStore empty if the state is on the heap */
     StateVersion(
@@ -29,7 +30,9 @@ public final class StateVersion<State> {
             Optional<StateStore<State>> diskStore,
             State state,
             Sessions sessions,
-            long index) {
+            long index,
+            long origin) {
+        this.origin = origin;
         this.machine = machine;
         this.diskStore = diskStore;
         this.state = state;
@@ -59,8 +62,11 @@ public final class StateVersion<State> {
                     StateChecksum sum = checksum.isEmpty()
                             ? new StateChecksum("", "unreadable")
                             : checksum.get().compute(sessionBytes);
-                    StateChecksum result =
-                            sample.isComplete() ? sum : new StateChecksum(sum.checksum(), sum.schema() + "-sample");
+                    StateChecksum result = new StateChecksum(
+                            sum.checksum(),
+                            sum.schema()
+                                    + (sample.isComplete() ? "" : "-sample")
+                                    + (origin == StateOrigin.INITIAL ? "" : "-" + origin));
                     byte[] views = checksumsOfViews(sample.state());
                     if (views.length > 0) {
                         ofViews.accept(result, views);

@@ -376,9 +376,9 @@ class ReplicatedSerializationTest {
                         162,
                         "05" + here + "ac0261e263e4" + "020708" + "01"),
                 Arguments.of(
-                        new Comparison(new ReleaseReport(HERE, 7, 300, true)),
+                        new Comparison(new ReleaseReport(HERE, 7, 300, 5, true)),
                         162,
-                        "06" + here + "0700000000000000" + "ac02" + "01"),
+                        "06" + here + "0700000000000000" + "ac02" + "05" + "01"),
                 Arguments.of(new Comparison(new SnapshotRequest(HERE, 300)), 162, "03" + here + "ac02"),
                 Arguments.of(
                         new Comparison(new SnapshotOffer(

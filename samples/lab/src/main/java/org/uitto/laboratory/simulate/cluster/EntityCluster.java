@@ -205,6 +205,7 @@ public final class EntityCluster extends SimulatedCluster {
                 EntityProcess started = withEntities(process);
                 if (nodes().contains(machine)) {
                     started.entities().host();
+                    workload.onNodeStarted(process);
                 }
             });
         }
@@ -332,6 +333,9 @@ public final class EntityCluster extends SimulatedCluster {
 
     @Override
     protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId id) {
+        if (!id.value().endsWith("-" + key.name())) { // The workload checks its further types itself.
+            return observe(process, id, Optional.empty(), List.of());
+        }
         NodeId node = process.id();
         Optional<CommittedGroup> group = checksLogs ? Optional.of(invariants.group(id)) : Optional.empty();
         List<RoleObserver> observers = new ArrayList<>(List.of(histories.observer(node, id)));

@@ -71,4 +71,7 @@ public interface Workload {
     void check();
 
     int requestCount();
+
+    /** Starts what a node runs besides the entity type. */
+    default void onNodeStarted(SimulatedProcess node) {}
 }

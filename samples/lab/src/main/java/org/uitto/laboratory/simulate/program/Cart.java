@@ -12,14 +12,15 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Program.StateKind;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Change;
+import org.uitto.laboratory.simulate.program.Values.Changeable;
 import org.uitto.laboratory.simulate.program.Values.Command;
 import org.uitto.laboratory.simulate.program.Values.Entry;
 import org.uitto.laboratory.simulate.program.Values.Kind;
-import org.uitto.laboratory.simulate.program.Values.MutableState;
 import org.uitto.laboratory.simulate.program.Values.State;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.Effect;
@@ -44,6 +45,9 @@ record Cart(
 
     private static final State EMPTY = new Values.AdaptedState(List.of(), 0, 0, Entry.NONE);
 
+    /** The reply if a stored value was lost. The model never has this state. */
+    private static final State LOST = new Values.AdaptedState(List.of(), -1, 0, Entry.NONE);
+
     Cart with(TimerScheduler<Command> timers) {
         return new Cart(program, release, id, observer, isFailing, timers);
     }
@@ -60,7 +64,7 @@ record Cart(
     /** Returns an equal state of the class that the program uses. */
     State copyOf(State state) {
         return program.state() == StateKind.MUTABLE
-                ? new MutableState().set(new ArrayList<>(state.items()), state.sum(), state.alarm(), state.last())
+                ? release.mutableState().set(new ArrayList<>(state.items()), state.sum(), state.alarm(), state.last())
                 : release.state(state.items(), state.sum(), state.alarm(), state.last());
     }
 
@@ -83,7 +87,9 @@ record Cart(
         Action action = command.action();
         Kind kind = action.kind();
         Function<State, StatusReply<View>> reply = after -> StatusReply.success(viewOf(after, action, sequenceNr));
-        if (kind == Kind.GET) {
+        if (state.lacksValue() && !program.logsStates() && !program.has(Operation.UPGRADE)) {
+            return effects.reply(command.replyTo(), StatusReply.success(viewOf(LOST, action, sequenceNr)));
+        } else if (kind == Kind.GET) {
             return effects.reply(command.replyTo(), reply.apply(state));
         } else if (state.last().kind() == Kind.PAUSE && kind != Kind.RESUME) {
             return effects.stash();
@@ -122,7 +128,7 @@ record Cart(
     private <E> Effect<E, State> send(
             Effect<E, State> effect, Action cause, Kind kind, List<Long> items, String padding) {
         Action message = new Action(kind, cause.id(), 0, false, id, items, padding);
-        return effect.thenSend(KEY, cause.peer(), release.fullCommand(message, observer));
+        return effect.thenSend(KEY, cause.peer(), release.message(message, observer));
     }
 
     private static View viewOf(State state, Action action, LongSupplier sequenceNr) {
@@ -143,7 +149,7 @@ record Cart(
         boolean isEmpty = program.state() == StateKind.CONSTANT ? state == emptyState() : state.sum() == 0;
         Entry entry = change.entry();
         long sum = (isEmpty ? 17 : state.sum()) * 31 + entry.id() + entry.digest();
-        List<Long> items = state instanceof MutableState ? state.items() : new ArrayList<>(state.items());
+        List<Long> items = state instanceof Changeable ? state.items() : new ArrayList<>(state.items());
         long alarm = state.alarm();
         switch (change.kind()) {
             case ADD -> items.addAll(change.items());
@@ -153,14 +159,14 @@ record Cart(
             case RING -> alarm = alarm == change.id() ? 0 : alarm;
             default -> {}
         }
-        return state instanceof MutableState mutable
+        return state instanceof Changeable mutable
                 ? mutable.set(items, sum, alarm, entry)
                 : release.state(items, sum, alarm, entry);
     }
 
     /** Returns the durable state after {@code changes}, and leaves {@code state} unchanged. */
     State applyToCopy(State state, List<Change> changes) {
-        State next = state instanceof MutableState ? copyOf(state) : state;
+        State next = state instanceof Changeable ? copyOf(state) : state;
         for (Change change : changes) {
             next = apply(next, change);
         }

@@ -9,7 +9,6 @@ import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.uitto.entity.Deletable;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Values.AdaptedChange;
-import org.uitto.laboratory.simulate.program.Values.AdaptedState;
 import org.uitto.laboratory.simulate.program.Values.Change;
 import org.uitto.laboratory.simulate.program.Values.Command;
 import org.uitto.laboratory.simulate.program.Values.State;
@@ -196,12 +195,12 @@ final class CartBehaviors {
     private record StateAdapter(Cart cart) implements SnapshotAdapter<State> {
         @Override
         public Object toJournal(State state) {
-            return new AdaptedState(state.items(), state.sum(), state.alarm(), state.last());
+            return cart.release().adapted(state);
         }
 
         @Override
         public State fromJournal(Object adapted) {
-            return cart.copyOf((AdaptedState) adapted);
+            return cart.copyOf((State) adapted);
         }
     }
 }

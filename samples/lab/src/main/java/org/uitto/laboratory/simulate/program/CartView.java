@@ -20,7 +20,9 @@ enum CartView {
     NEGATED_SUM("sum", 2, 2, 3),
 
     /** A constant key, while the number of items is even. */
-    EVEN("even", 1, 1, 2, 3);
+    EVEN("even", 1, 1, 2, 3),
+    /** Like {@link #SUM}, but its function throws after {@linkplain Entry#breaksView some events}. */
+    FAILING("failing", 1, 1, 2, 3);
 
     /** A row as plain numbers. Its value is the sum of the state. */
     record Row(long bucket, long number, String entityId, long sum) {}
@@ -34,16 +36,23 @@ enum CartView {
                 Cart.KEY,
                 name,
                 version,
-                (id, state) -> rowsOf(id, state.sum(), state.items()).stream()
+                (id, state) -> rowsOf(id, state).stream()
                         .map(row -> View.row(Key.of(row.bucket, row.number), new Entry(Kind.GET, row.sum, 0, 0, 0)))
                         .toList());
     }
 
     static List<CartView> of(Program program, Release release) {
         return Stream.of(values())
-                .filter(view -> program.has(Feature.VIEWS)
+                .filter(view -> program.has(view == FAILING ? Feature.FAILING_VIEW : Feature.VIEWS)
                         && view.releases.contains(release.version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW)))
                 .toList();
+    }
+
+    private List<Row> rowsOf(String entityId, State state) {
+        if (this == FAILING && state.last().breaksView()) {
+            throw new IllegalStateException("The view fails on purpose");
+        }
+        return rowsOf(entityId, state.sum(), state.items());
     }
 
     /** Returns the rows of a state. */
@@ -53,7 +62,7 @@ enum CartView {
                 items.subList(Math.max(0, items.size() - 2), items.size()).stream()
                         .map(item -> new Row(Math.floorMod(item, 3), item, entityId, sum))
                         .toList();
-            case SUM -> List.of(new Row(Math.floorMod(sum, 3), sum, entityId, sum));
+            case SUM, FAILING -> List.of(new Row(Math.floorMod(sum, 3), sum, entityId, sum));
             case NEGATED_SUM -> List.of(new Row(Math.floorMod(sum, 2), -sum, entityId, sum));
             case EVEN -> items.size() % 2 == 0 ? List.of(new Row(1, 0, entityId, sum)) : List.of();
         };

@@ -22,6 +22,17 @@ enum Edit {
     USE_COMMAND_FIELD,
     /** Classes are identified by their names instead of their ids. */
     REMOVE_IDS,
+    REORDER_FIELDS,
+    /** A new class of durable messages. */
+    ADD_CLASS,
+    USE_CLASS,
+    ADD_CONSTANT,
+    /** The messages of the new class have the new constant. */
+    USE_CONSTANT,
+    RENAME_CONSTANT,
+    /** The nodes also host {@link AddedType}. */
+    ADD_TYPE,
+    REMOVE_TYPE,
     /** The release cannot read the idle entity. */
     BUG;
 
@@ -33,6 +44,9 @@ enum Edit {
             case WIDEN_TO_BOXED -> Optional.of(WIDEN_TO_LONG);
             case RESTORE_VIEW -> Optional.of(CHANGE_VIEWS);
             case USE_COMMAND_FIELD -> Optional.of(CHANGE_COMMAND);
+            case USE_CLASS -> Optional.of(ADD_CLASS);
+            case USE_CONSTANT, RENAME_CONSTANT -> Optional.of(ADD_CONSTANT);
+            case REMOVE_TYPE -> Optional.of(ADD_TYPE);
             default -> Optional.empty();
         };
     }
@@ -42,7 +56,8 @@ enum Edit {
         return switch (this) {
             case REMOVE_MIGRATION -> program.style() != Style.DURABLE_STATE; // Its retained events are old states.
             case CHANGE_VIEWS -> program.has(Feature.VIEWS);
-            case RENAME_FIELD, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
+            case ADD_CLASS, USE_CONSTANT -> program.has(Feature.MESSAGES);
+            case RENAME_FIELD, RENAME_CONSTANT, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
             case REMOVE_IDS -> program.has(Feature.NO_IDS);
             case BUG -> false;
             default -> true;

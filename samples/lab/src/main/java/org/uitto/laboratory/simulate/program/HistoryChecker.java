@@ -270,7 +270,10 @@ final class HistoryChecker {
         boolean isStashFull = program.has(Feature.STASH)
                 && String.valueOf(failure.getMessage()).contains("stash is full");
         if (isStashFull || failure instanceof ReplicationException.Rejected) {
-            return isStashFull || kind == Kind.FAIL || mayDropStash(request);
+            return isStashFull
+                    || kind == Kind.FAIL
+                    || request.action.equals(Action.breakingView(request.action.id()))
+                    || mayDropStash(request);
         }
         boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;
         return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);

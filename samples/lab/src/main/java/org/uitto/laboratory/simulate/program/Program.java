@@ -59,6 +59,8 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         /** The entity type has the views of {@link CartView}. */
         VIEWS(0.5),
 
+        /** The function of one more view throws for some states. */
+        FAILING_VIEW(0.5),
         /** Migrations have {@code @SchemaVersion}. */
         DECLARED_VERSIONS(0.5),
         /** Classes are identified by their names, from the start or from a later release on. */
@@ -83,9 +85,8 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         if (Program.class.getResource("/org/apache/pekko/serialization/jackson/JacksonMigration.class") == null) {
             features.remove(Feature.JACKSON);
         }
-        if (operations.contains(Operation.UPDATE)) { // Releases change the class of the stored empty state.
-            features.remove(Feature.ADAPTERS);
-            state = state == StateKind.CONSTANT ? state : StateKind.IMMUTABLE;
+        if (!features.contains(Feature.VIEWS) || operations.contains(Operation.UPGRADE)) {
+            features.remove(Feature.FAILING_VIEW);
         }
         if (style == Style.REPLICATED) { // It has no adapters, and its state is never null.
             features.remove(Feature.ADAPTERS);
@@ -119,6 +120,11 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
     @SafeVarargs
     static <T> T anyOf(SeededRandom random, T... candidates) {
         return candidates[random.below(candidates.length)];
+    }
+
+    /** Returns whether the log may have whole states, as the leader's release has written them. */
+    boolean logsStates() {
+        return style == Style.DURABLE_STATE || has(Operation.REBUILD) || has(Operation.IMPORT);
     }
 
     boolean has(Feature feature) {

@@ -80,6 +80,10 @@ final class ProgramRequests {
             entity(sender, entityId).delete(TIMEOUT);
             return;
         }
+        if (program.has(Feature.FAILING_VIEW) && random.chance(0.04)) {
+            breakView(sender, entityId);
+            return;
+        }
         Action action = generator.next(cluster.nowMillis());
         boolean hasKey = usesKeys && program.has(Feature.KEYS) && action.kind() != Kind.GET && random.chance(0.5);
         Request request = send(sender, entityId, action, hasKey);
@@ -95,6 +99,15 @@ final class ProgramRequests {
                     sender,
                     next -> send(next, entityId, action.withItems(reversed), true).sharesKey = true);
         }
+    }
+
+    /** Sends a command for whose result {@link CartView#FAILING} throws. */
+    Request breakView(EntityProcess sender, String entityId) {
+        return send(
+                sender,
+                entityId,
+                Action.breakingView(generator.next(Kind.GET, 0).id()),
+                false);
     }
 
     /** Sends a command without a key. */

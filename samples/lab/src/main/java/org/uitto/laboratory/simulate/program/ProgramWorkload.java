@@ -114,6 +114,11 @@ public final class ProgramWorkload implements Workload {
                         .toArray(org.uitto.entity.View<?, ?>[]::new));
     }
 
+    @Override
+    public void onNodeStarted(SimulatedProcess node) {
+        rollouts.addedType.onStarted(node);
+    }
+
     /** Spawns an actor that belongs to no node, and passes on the replies that it gets. */
     static ActorRef<StatusReply<View>> observer(ActorSystem<?> system, String name, Consumer<View> receiver) {
         return system.systemActorOf(
@@ -175,6 +180,7 @@ public final class ProgramWorkload implements Workload {
         }
         sentSinceCheck = Math.min(sentSinceCheck, MAX_REQUESTS_PER_CHECK / 2);
         rollouts.deployNext();
+        rollouts.mayRollBackDuringSplit(() -> checkService(operator()));
         return CompletableFuture.completedFuture(true);
     }
 
@@ -253,6 +259,7 @@ public final class ProgramWorkload implements Workload {
         HistoryChecker history =
                 new HistoryChecker(program, cluster.isFailureFree(), client.requests, client.deleted, erasedNanos);
         history.check(events, states);
+        views.models = history.models;
         views.checkFinalStates(states);
         views.checkAnswers(history, erasedNanos, undoneNanos, states.keySet());
         SimulatedEntityType<?> type = operator().entities();
@@ -265,6 +272,12 @@ public final class ProgramWorkload implements Workload {
             KitChecker kits = new KitChecker(program, world, system);
             kits.checkEntityKit();
             kits.checkHandlerKit();
+        }
+        if (program.has(Feature.FAILING_VIEW) && views.brokenIn(states).isEmpty()) {
+            Request breaking = client.breakView(operator(), client.entityIds.get(0));
+            world.runUntil(() -> !breaking.isInProgress(), EntityCluster.LIMIT);
+            HistoryChecker.require(!breaking.isConfirmed(), "A command has broken a working view", breaking);
+            cluster.count("OUTCOME: VIEW KEPT WORKING");
         }
         if (program.has(Operation.REBUILD)) {
             history.models.forEach((id, model) -> new RepairChecker(cluster, id, model).check(expected -> {
@@ -288,6 +301,7 @@ public final class ProgramWorkload implements Workload {
     /** Stops the clients, resumes the entities, waits until nothing is left to do and the states stay the same, and returns these. */
     private Map<String, View> settle() {
         cluster.clients().setIdle(true);
+        rollouts.awaitEqualReplicas();
         long endNanos = world.nowNanos() + 2 * EntityCluster.LIMIT.toNanos();
         Map<String, View> states = new TreeMap<>();
         while (true) {

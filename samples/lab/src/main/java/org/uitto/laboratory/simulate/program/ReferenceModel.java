@@ -1,8 +1,10 @@
 package org.uitto.laboratory.simulate.program;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.uitto.laboratory.simulate.program.Program.Style;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Entry;
@@ -26,6 +28,9 @@ final class ReferenceModel {
     private final Program program;
     private final String entityId;
     private final List<Long> items = new ArrayList<>();
+
+    /** The sums of the states for which {@link CartView#FAILING} throws. */
+    private final Set<Long> breakingSums = new HashSet<>();
 
     private long sum;
     private long alarm;
@@ -89,6 +94,9 @@ final class ReferenceModel {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
             sum = (sum == 0 ? 17 : sum) * 31 + entry.id() + entry.digest();
+            if (entry.breaksView()) {
+                breakingSums.add(sum);
+            }
             if (program.style() != Style.DURABLE_STATE || i == entries.size() - 1) {
                 events.add(new Event(++sequenceNr, entry));
             }
@@ -98,7 +106,15 @@ final class ReferenceModel {
 
     /** Replaces a part of the state, without an event or a new sequence number. */
     void repair(long repairedSum) {
+        if (breakingSums.contains(sum)) {
+            breakingSums.add(repairedSum);
+        }
         sum = repairedSum;
+    }
+
+    /** Returns whether {@link CartView#FAILING} has no rows for one of this entity's states, so that a query must skip it or fail. */
+    boolean breaksView(View state) {
+        return breakingSums.contains(state.sum());
     }
 
     /** Ends the entity's life. The next command finds the empty state, and its event has the number 1. */

@@ -38,9 +38,16 @@ public final class Release {
             pekko.cluster.sharding.entity-restart-backoff = 200 ms
             """;
 
-    /** Creates immutable states. It is public because another class loader implements it. */
+    /** Creates the values whose classes depend on the release. It is public because another class loader implements it. */
     public interface StateFactory {
         State create(List<Long> items, long sum, long alarm, Entry last);
+
+        Values.Changeable mutable();
+
+        State adapted(State state);
+
+        /** Returns a {@link Command}. That return type would make the verifier load its class in every release. */
+        Object message(Action action, ActorRef<StatusReply<View>> replyTo, String level);
     }
 
     private final Program program;
@@ -56,14 +63,23 @@ public final class Release {
         this.loader = new ReleaseClassLoader(
                 this,
                 Map.of(
-                        "Items", version(Edit.CLASS_TO_RECORD),
-                        "Count", version(Edit.WIDEN_TO_LONG, Edit.WIDEN_TO_BOXED),
+                        "Items",
+                        version(Edit.CLASS_TO_RECORD),
+                        "Count",
+                        version(Edit.WIDEN_TO_LONG, Edit.WIDEN_TO_BOXED),
                         "Sum",
-                                version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION)
-                                        + (has(Edit.FILL_FIELD) ? declared : 0),
-                        "Alarm", version(Edit.REMOVE_JDK_FIELD),
-                        "Last", version(Edit.RENAME_FIELD),
-                        "Guard", version(Edit.BUG)));
+                        version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION)
+                                + (has(Edit.FILL_FIELD) ? declared : 0),
+                        "Alarm",
+                        version(Edit.REMOVE_JDK_FIELD),
+                        "Last",
+                        version(Edit.RENAME_FIELD),
+                        "Pair",
+                        version(Edit.REORDER_FIELDS),
+                        "Level",
+                        version(Edit.ADD_CONSTANT, Edit.RENAME_CONSTANT),
+                        "Guard",
+                        version(Edit.BUG)));
         try {
             this.states = loader.loadClass(VersionedState.Factory.class.getName())
                     .asSubclass(StateFactory.class)
@@ -107,6 +123,23 @@ public final class Release {
         return states.create(items, sum, alarm, last);
     }
 
+    Command message(Action action, ActorRef<StatusReply<View>> replyTo) {
+        return has(Edit.USE_CLASS)
+                ? (Command) states.message(action, replyTo, has(Edit.USE_CONSTANT) ? "MIDDLE" : "HIGH")
+                : fullCommand(action, replyTo);
+    }
+
+    Values.Changeable mutableState() {
+        return program.has(Operation.UPDATE) ? states.mutable() : new Values.MutableState();
+    }
+
+    /** Returns the result of the snapshot adapter. */
+    State adapted(State state) {
+        return program.has(Operation.UPDATE)
+                ? states.adapted(state)
+                : new Values.AdaptedState(state.items(), state.sum(), state.alarm(), state.last());
+    }
+
     /** Returns the same instance each time. */
     State emptyState() {
         return emptyState;
@@ -125,8 +158,9 @@ public final class Release {
             Class<?> migration = has(Edit.REMOVE_MIGRATION)
                     ? StateMigration.Refusing.class
                     : has(Edit.FILL_FIELD) ? StateMigration.class : StateMigration.Forward.class;
-            lines.add(setting(
-                    "pekko.serialization.jackson.migrations", VersionedState.class, '"' + migration.getName() + '"'));
+            Stream.of(VersionedState.class, VersionedState.Mutable.class, VersionedState.Adapted.class)
+                    .forEach(state -> lines.add(
+                            setting("pekko.serialization.jackson.migrations", state, '"' + migration.getName() + '"')));
         }
         return SimulationConfig.of(ConfigFactory.parseString(String.join("\n", lines)))
                 .withClasses(loader);
@@ -149,6 +183,10 @@ public final class Release {
                                 Entry.class,
                                 View.class,
                                 Values.MutableState.class,
+                                VersionedState.Mutable.class,
+                                VersionedState.Adapted.class,
+                                AddedType.Increment.class,
+                                AddedType.Total.class,
                                 Values.AdaptedChange.class,
                                 Values.AdaptedState.class),
                         Stream.of(VersionedState.class.getRecordComponents()).map(RecordComponent::getType))
@@ -158,6 +196,9 @@ public final class Release {
                                 : "uitto.kryo.registrations",
                         type,
                         FIRST_KRYO_ID + lines.size())));
+        if (has(Edit.ADD_CLASS)) {
+            lines.add(setting("uitto.kryo.registrations", VersionedState.Message.class, FIRST_KRYO_ID - 2));
+        }
         if (!allowsNames) {
             lines.add(setting("uitto.kryo.registrations", Currency.class, FIRST_KRYO_ID - 1));
         }

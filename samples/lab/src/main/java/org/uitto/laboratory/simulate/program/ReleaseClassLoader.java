@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Loads {@link VersionedState} for one release. Two versions of a part swap their names, which have equal lengths, so that the class files stay valid. */
 final class ReleaseClassLoader extends ClassLoader {
     private static final String STATE = VersionedState.class.getName();
-    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard)([1-9])");
+    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard|Pair|Level)([1-9])");
 
     private final Map<String, Integer> versions;
     private final Release release;
@@ -35,7 +35,7 @@ final class ReleaseClassLoader extends ClassLoader {
             return known;
         }
         try (InputStream file = getParent().getResourceAsStream(swap(name).replace('.', '/') + ".class")) {
-            if (file == null) {
+            if (file == null || (name.equals(VersionedState.Message.class.getName()) && !release.has(Edit.ADD_CLASS))) {
                 throw new ClassNotFoundException(name);
             }
             String content = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);

@@ -11,8 +11,11 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.Split;
+import org.uitto.entity.Split.Phase;
 import org.uitto.laboratory.simulate.cluster.Draws;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
@@ -33,18 +36,25 @@ final class Rollouts {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final List<Edit> MIGRATION = List.of(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION);
 
+    /** The checks after which a node counts as refused, because it has had the time to ask each peer for a complete state. */
+    private static final int REFUSED_CHECKS = 25;
+
+    final AddedType addedType;
+
     private final Program program;
     private final EntityCluster cluster;
     private final OperatorCommands commands;
     private final SeededRandom random;
     private final Map<Set<Edit>, SimulatedSystem> systems = new HashMap<>();
     private Optional<NodeId> refusedCanary = Optional.empty();
+    private boolean hasRolledBackFill;
 
     Rollouts(Program program, EntityCluster cluster, SeededRandom random) {
         this.program = program;
         this.cluster = cluster;
         this.commands = cluster.commands();
         this.random = random;
+        this.addedType = new AddedType(cluster);
         systems.put(current(), cluster.system());
     }
 
@@ -52,6 +62,7 @@ final class Rollouts {
     static Release firstRelease(Program program, SeededRandom random) {
         Set<Edit> edits = new TreeSet<>(possibleEdits(program, Set.of()));
         edits.removeIf(edit -> edit == Edit.REMOVE_IDS ? program.has(Operation.UPDATE) : random.chance(0.6));
+        edits.remove(Edit.ADD_TYPE);
         return new Release(program, edits);
     }
 
@@ -72,9 +83,9 @@ final class Rollouts {
         return !refusedCanary.equals(Optional.of(process.process().id()));
     }
 
-    /** Returns whether a release may run on states in which a later one has filled or removed a field. The model checks neither field. */
+    /** Returns whether a release may run on states in which a later one has filled or removed a field.  */
     boolean mayHaveOtherFields() {
-        return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD)
+        return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD, Edit.REMOVE_MIGRATION)
                 .anyMatch(edit -> systems.keySet().stream()
                                 .map(edits -> edits.contains(edit))
                                 .distinct()
@@ -99,7 +110,7 @@ final class Rollouts {
         Set<Edit> next = current();
         double othersChance = random.chance(0.5) ? 0 : 0.5; // One edit can mask the bugs of another.
         for (Edit edit : possibleEdits(program, before)) {
-            if (random.chance(MIGRATION.contains(edit) ? 0.9 : othersChance)) {
+            if (mayDeploy(edit) && random.chance(MIGRATION.contains(edit) ? 0.9 : othersChance)) {
                 cluster.count("RELEASE: " + edit);
                 next.add(edit);
             }
@@ -116,11 +127,17 @@ final class Rollouts {
         List<NodeId> machines = new ArrayList<>();
         Stream.concat(cluster.nodes().stream(), Stream.of(SimulatedCluster.OPERATOR))
                 .forEach(machine -> machines.add(random.below(machines.size() + 1), machine));
-        boolean isCanary = random.chance(0.2);
+        boolean removes = Stream.of(Edit.REMOVE_JDK_FIELD, Edit.REMOVE_MIGRATION)
+                .anyMatch(edit -> next.contains(edit) && !before.contains(edit));
+        boolean fills = next.contains(Edit.FILL_FIELD) && !before.contains(Edit.FILL_FIELD);
+        // Only protocol version 6 records what a rollback of these edits needs.
+        boolean mayRollBack = !program.has(Operation.UPGRADE) || !(removes || fills);
+        boolean isCanary = mayRollBack && random.chance(0.2);
         List<NodeId> updated =
                 isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
         deploy(next, updated);
-        if (isCanary || random.chance(0.3)) {
+        addedType.check();
+        if (isCanary || (mayRollBack && random.chance(0.3))) {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
             cluster.faults().handOver();
             cluster.clients().burstSoon(4);
@@ -128,8 +145,81 @@ final class Rollouts {
                 forEachReplica(this::requestSnapshot);
             }
             cluster.world().runFor(Duration.ofMillis(random.between(1, 3_000)));
-            deploy(before, updated);
+            hasRolledBackFill |= fills;
+            // A canary may be the only member, or may have sent its snapshot to all others.
+            boolean hasCompletePeer = isCanary
+                    && !cluster.setup().hasFaults()
+                    && cluster.setup().members().size() > 2
+                    && !program.has(Operation.MOVE);
+            if (!deploy(before, updated, removes && !hasCompletePeer)) {
+                cluster.count("RELEASE: ROLLBACK REFUSED");
+                cluster.nodes().forEach(node -> restart(node, next));
+                deploy(next, List.of(SimulatedCluster.OPERATOR));
+            }
+            addedType.check();
         }
+    }
+
+    /** The faults and the operator's actions look after the groups of one type only. */
+    private boolean mayDeploy(Edit edit) {
+        return edit != Edit.ADD_TYPE
+                || !(cluster.setup().hasFaults()
+                        || cluster.setup().actionCount() > 0
+                        || program.has(Operation.UPGRADE)
+                        || program.has(Operation.MOVE));
+    }
+
+    /** Waits until the replicas have agreed on one state, if a release may have run on fields that a later one has filled. */
+    void awaitEqualReplicas() {
+        for (String group : hasRolledBackFill ? commands.groups() : List.<String>of()) {
+            Supplier<Set<String>> digests = () -> membersOf(group).stream()
+                    .flatMap(node -> commands.status(node, group).stream())
+                    .map(ReplicaStatus::stateDigest)
+                    .collect(Collectors.toSet());
+            cluster.await(
+                    "Replicas differ after a rollback",
+                    () -> digests.get().size() == 1,
+                    () -> group + ": " + digests.get());
+        }
+    }
+
+    /** May run classes that skip the values of a field from the cut of a split on, and then returns to the current release. */
+    void mayRollBackDuringSplit(Runnable serviceCheck) {
+        Set<Edit> release = current();
+        // With a short log, these classes would soon give up the values.
+        if (!release.contains(Edit.FILL_FIELD)
+                || release.contains(Edit.REMOVE_MIGRATION)
+                || program.has(Feature.JACKSON)
+                || program.has(Operation.UPGRADE)
+                || cluster.setup().hasFaults()
+                || cluster.setup().snapshotAfterBytes() < Long.MAX_VALUE
+                || !program.has(Operation.SPLIT)) {
+            return;
+        }
+        cluster.awaitOperations();
+        int slice = Cart.KEY.sliceOf(cluster.clients().anyEntity());
+        if (commands.layout().groups(Cart.KEY).stream().anyMatch(group -> group.minSlice() == slice)) {
+            return;
+        }
+        cluster.count("RELEASE: ROLLED BACK DURING A SPLIT");
+        cluster.clients().setIdle(true);
+        forEachReplica((group, node) -> cluster.retry("No snapshot was taken", () -> requestSnapshot(group, node)));
+        commands.process().entities().split(slice, TIMEOUT);
+        Supplier<Optional<Split>> pending = () -> cluster.invariants().layout().pending();
+        cluster.world()
+                .runUntil(
+                        () -> pending.get()
+                                .filter(split -> split.phase() == Phase.CUT)
+                                .isPresent(),
+                        TIMEOUT);
+        Set<Edit> older = current();
+        MIGRATION.forEach(older::remove);
+        cluster.nodes().forEach(node -> restart(node, older));
+        serviceCheck.run();
+        cluster.nodes().forEach(node -> restart(node, release));
+        cluster.await(
+                "A split did not finish after a rollback", () -> pending.get().isEmpty(), pending);
+        cluster.clients().setIdle(false);
     }
 
     /** Starts a canary that cannot read the idle entity, because of a bug or because its migration was skipped. It must not become ready. */
@@ -163,8 +253,12 @@ final class Rollouts {
         refusedCanary = Optional.empty();
     }
 
-    /** The clients are updated together with the operator's machine. */
     private void deploy(Set<Edit> release, List<NodeId> machines) {
+        deploy(release, machines, false);
+    }
+
+    /** Returns false if a node refuses the release because of a removed field. The clients are updated together with the operator's machine. */
+    private boolean deploy(Set<Edit> release, List<NodeId> machines, boolean mayBeRefused) {
         for (NodeId machine : machines) {
             cluster.clients().burstSoon(2);
             if (machine.equals(SimulatedCluster.OPERATOR)) {
@@ -175,14 +269,32 @@ final class Rollouts {
             } else {
                 restart(machine, release);
                 cluster.world().runFor(Duration.ofMillis(random.between(100, 600)));
-                cluster.await(
-                        "A node with a correct release did not become ready",
-                        () -> commands.reasonsNotReady(machine).isEmpty()
-                                || commands.groups().stream()
-                                        .noneMatch(group -> membersOf(group).contains(machine)),
-                        () -> machine + " with " + release + ": " + commands.reasonsNotReady(machine));
+                if (!awaitReady(machine, release, mayBeRefused)) {
+                    return false;
+                }
             }
         }
+        return !mayBeRefused || !isRefused();
+    }
+
+    private boolean awaitReady(NodeId node, Set<Edit> release, boolean mayBeRefused) {
+        int[] refusals = {0};
+        cluster.await(
+                "A node with a correct release did not become ready",
+                () -> commands.reasonsNotReady(node).isEmpty()
+                        || cluster.invariants().layout().groups(Cart.KEY).stream()
+                                .noneMatch(group -> membersOf(group.name()).contains(node))
+                        || (mayBeRefused && isRefused() && ++refusals[0] == REFUSED_CHECKS),
+                () -> node + " with " + release + ": " + commands.reasonsNotReady(node));
+        return refusals[0] < REFUSED_CHECKS;
+    }
+
+    private boolean isRefused() {
+        return cluster.invariants().layout().groups(Cart.KEY).stream()
+                .flatMap(group ->
+                        cluster.nodes().stream().flatMap(node -> commands.status(node, group.name()).stream()))
+                .flatMap(status -> status.group().trouble().stream())
+                .anyMatch(error -> error.contains("can no longer be rolled back"));
     }
 
     private SimulatedSystem systemOf(Set<Edit> release) {

@@ -13,8 +13,10 @@ class StateMigration extends JacksonMigration {
 
     @Override
     public JsonNode transform(int fromVersion, JsonNode json) {
-        ObjectNode total = (ObjectNode) json.get("total");
-        total.put("negated", currentVersion() == 1 ? 0 : -total.get("value").asLong());
+        if (fromVersion < currentVersion()) {
+            ObjectNode total = (ObjectNode) json.findValue("total");
+            total.put("negated", -total.get("value").asLong());
+        }
         return json;
     }
 

@@ -39,10 +39,16 @@ public final class Values {
      * @param millis the deadline of {@code SET_ALARM}, or the delay of {@code DEFER}
      * @param peer the entity that a message goes to
      */
-    record Action(Kind kind, long id, long millis, boolean stops, String peer, Collection<Long> items, String padding)
+    public record Action(
+            Kind kind, long id, long millis, boolean stops, String peer, Collection<Long> items, String padding)
             implements Value {
         static Action of(Kind kind, long id) {
             return new Action(kind, id, 0, false, "", List.of(), "");
+        }
+
+        /** Returns the command whose event {@linkplain Entry#breaksView breaks a view}. */
+        static Action breakingView(long id) {
+            return of(Kind.ADD, id).withItems(List.of(-id));
         }
 
         Action withItems(Collection<Long> other) {
@@ -51,7 +57,7 @@ public final class Values {
     }
 
     /** A command, whose class depends on the {@link Release}. */
-    interface Command extends Value {
+    public interface Command extends Value {
         Action action();
 
         ActorRef<StatusReply<View>> replyTo();
@@ -72,6 +78,11 @@ public final class Values {
     /** An immutable summary of an event. A state has that of its last event, so a durable state shows its cause. */
     public record Entry(Kind kind, long id, long seen, long millis, long digest) implements Value {
         static final Entry NONE = new Entry(Kind.GET, 0, 0, 0, 0);
+
+        /** Returns whether {@link CartView#FAILING} throws for the state after this event. */
+        boolean breaksView() {
+            return kind == Kind.RING ? id % 2 == 0 : kind == Kind.ADD && digest == -id;
+        }
     }
 
     /** Returns a checksum that depends on the order. That of a single item is the item. */
@@ -80,7 +91,8 @@ public final class Values {
     }
 
     /** The reply to the command {@code id}. */
-    record View(long id, long sum, List<Long> items, long alarm, boolean isPaused, long sequenceNr, String padding)
+    public record View(
+            long id, long sum, List<Long> items, long alarm, boolean isPaused, long sequenceNr, String padding)
             implements Value {}
 
     /** The application's exception in a {@code StatusReply}. */
@@ -103,16 +115,27 @@ public final class Values {
         long alarm();
 
         Entry last();
+
+        /** Returns whether a field that a later release removes has lost its value. */
+        default boolean lacksValue() {
+            return false;
+        }
     }
 
-    /** The same class in all releases. */
-    static final class MutableState implements State {
+    /** A state that the event handler changes in place. */
+    public interface Changeable extends State {
+        State set(List<Long> newItems, long newSum, long newAlarm, Entry newLast);
+    }
+
+    /** The mutable state of a program without releases. */
+    static final class MutableState implements Changeable {
         private List<Long> items = new ArrayList<>();
         private long sum;
         private long alarm;
         private Entry last = Entry.NONE;
 
-        MutableState set(List<Long> newItems, long newSum, long newAlarm, Entry newLast) {
+        @Override
+        public State set(List<Long> newItems, long newSum, long newAlarm, Entry newLast) {
             items = newItems;
             sum = newSum;
             alarm = newAlarm;

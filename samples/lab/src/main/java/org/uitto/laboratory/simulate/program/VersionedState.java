@@ -1,8 +1,11 @@
 package org.uitto.laboratory.simulate.program;
 
+import java.util.ArrayList;
 import java.util.Currency;
 import java.util.List;
 import java.util.Objects;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.Removed;
@@ -15,19 +18,37 @@ import org.uitto.replicated.Immutable;
  * The immutable state of a {@link Cart}. Each part has several versions, and {@link ReleaseClassLoader} loads the release's version under the name of
  * the first. All versions of a part therefore have the methods that this class calls. Each part holds a value that the reference model checks.
  */
-public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadline, Last1 cause, Guard1 guard)
+public record VersionedState(
+        Items1 list, Count1 count, Sum1 total, Alarm1 deadline, Last1 cause, Guard1 guard, Pair1 pair, Level1 level)
         implements State {
     /** Creates the states of one release. */
     public static final class Factory implements Release.StateFactory {
         @Override
-        public State create(List<Long> items, long sum, long alarm, Entry last) {
+        public VersionedState create(List<Long> items, long sum, long alarm, Entry last) {
             return new VersionedState(
                     Items1.of(List.copyOf(items)),
                     Count1.of(items.size()),
                     Sum1.of(sum),
                     Alarm1.of(alarm),
                     Last1.of(last),
-                    Guard1.of(last.id()));
+                    Guard1.of(last.id()),
+                    Pair1.of(last.id(), last.digest()),
+                    Level1.of(last.id()));
+        }
+
+        @Override
+        public Values.Changeable mutable() {
+            return new Mutable();
+        }
+
+        @Override
+        public State adapted(State state) {
+            return new Adapted(create(state.items(), state.sum(), state.alarm(), state.last()));
+        }
+
+        @Override
+        public Object message(Values.Action action, ActorRef<StatusReply<Values.View>> replyTo, String level) {
+            return new Message(action, replyTo, Level1.valueOf(level));
         }
     }
 
@@ -38,7 +59,7 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
 
     @Override
     public long sum() {
-        return total.value();
+        return total.sum();
     }
 
     @Override
@@ -48,7 +69,121 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
 
     @Override
     public Entry last() {
-        return cause.value();
+        Entry entry = cause.value();
+        long id = level == Level1.of(entry.id()) ? pair.id() : -1;
+        return new Entry(entry.kind(), id, entry.seen(), entry.millis(), pair.digest());
+    }
+
+    @Override
+    public boolean lacksValue() {
+        return deadline.lacksValue();
+    }
+
+    /** The mutable state of a program with releases. */
+    static final class Mutable implements Values.Changeable {
+        private List<Long> items = new ArrayList<>();
+        private @Nullable VersionedState content;
+
+        @Override
+        public State set(List<Long> newItems, long newSum, long newAlarm, Entry newLast) {
+            items = newItems;
+            content = new Factory().create(List.of(), newSum, newAlarm, newLast);
+            return this;
+        }
+
+        @Override
+        public List<Long> items() {
+            return items;
+        }
+
+        @Override
+        public long sum() {
+            return Objects.requireNonNull(content).sum();
+        }
+
+        @Override
+        public long alarm() {
+            return Objects.requireNonNull(content).alarm();
+        }
+
+        @Override
+        public Entry last() {
+            return Objects.requireNonNull(content).last();
+        }
+
+        @Override
+        public boolean lacksValue() {
+            return Objects.requireNonNull(content).lacksValue();
+        }
+    }
+
+    /** The result of the snapshot adapter in a program with releases. */
+    record Adapted(VersionedState content) implements State {
+        @Override
+        public List<Long> items() {
+            return content.items();
+        }
+
+        @Override
+        public long sum() {
+            return content.sum();
+        }
+
+        @Override
+        public long alarm() {
+            return content.alarm();
+        }
+
+        @Override
+        public Entry last() {
+            return content.last();
+        }
+    }
+
+    /** A class that only the releases with {@link Edit#ADD_CLASS} can load. */
+    record Message(Values.Action action, ActorRef<StatusReply<Values.View>> replyTo, Level1 level)
+            implements Values.Command {}
+
+    enum Level1 {
+        LOW,
+        HIGH;
+
+        static Level1 of(long id) {
+            return id % 2 == 0 ? HIGH : LOW;
+        }
+    }
+
+    enum Level2 {
+        MIDDLE,
+        HIGH,
+        LOW;
+
+        static Level2 of(long id) {
+            return id % 2 == 0 ? HIGH : LOW;
+        }
+    }
+
+    enum Level3 {
+        MIDDLE,
+        HIGH,
+        @Formerly("LOW")
+        LITTLE;
+
+        static Level3 of(long id) {
+            return id % 2 == 0 ? HIGH : LITTLE;
+        }
+    }
+
+    record Pair1(long id, long digest) {
+        static Pair1 of(long id, long digest) {
+            return new Pair1(id, digest);
+        }
+    }
+
+    record Pair2(long digest, long id) {
+        static Pair2 of(long id, long digest) {
+            return new Pair2(digest, id);
+        }
     }
 
     @Immutable
@@ -112,16 +247,21 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
         static Sum1 of(long value) {
             return new Sum1(value);
         }
+
+        long sum() {
+            return value;
+        }
     }
 
-    /** Adds a field, and does not use it. It clears the values of a release that was rolled back, which would differ between replicas. */
+    /** Adds a field, and does not use it. */
     record Sum2(long value, long negated) {
-        Sum2 {
-            negated = 0;
-        }
 
         static Sum2 of(long value) {
             return new Sum2(value, 0);
+        }
+
+        long sum() {
+            return value;
         }
     }
 
@@ -129,11 +269,14 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
     record Sum3(long value, long negated) {
         Sum3 {
             negated = negated == 0 ? -value : negated;
-            value = -negated;
         }
 
         static Sum3 of(long value) {
             return new Sum3(value, 0);
+        }
+
+        long sum() {
+            return -negated;
         }
     }
 
@@ -143,7 +286,7 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
             return new Sum4(-value);
         }
 
-        long value() {
+        long sum() {
             return -negated;
         }
     }
@@ -153,11 +296,14 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
     record Sum5(long value, long negated) {
         Sum5 {
             negated = negated == 0 ? -value : negated;
-            value = -negated;
         }
 
         static Sum5 of(long value) {
             return new Sum5(value, 0);
+        }
+
+        long sum() {
+            return -negated;
         }
     }
 
@@ -168,15 +314,15 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
             return new Sum6(-value);
         }
 
-        long value() {
+        long sum() {
             return -negated;
         }
     }
 
-    /** Has the application's only field of a JDK value class, which no handler reads. It is filled again after a rollback. */
+    /** Has the application's only field of a JDK value class. */
     record Alarm1(@Nullable Currency currency, long millis) {
-        Alarm1 {
-            currency = Objects.requireNonNullElse(currency, Currency.getInstance("EUR"));
+        boolean lacksValue() {
+            return currency == null;
         }
 
         static Alarm1 of(long millis) {
@@ -186,6 +332,10 @@ public record VersionedState(Items1 list, Count1 count, Sum1 total, Alarm1 deadl
 
     @Removed("currency")
     record Alarm2(long millis) {
+        boolean lacksValue() {
+            return false;
+        }
+
         static Alarm2 of(long millis) {
             return new Alarm2(millis);
         }

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.Key;
 import org.uitto.entity.SimulatedEntityType;
@@ -78,8 +81,8 @@ final class ViewChecker {
         }
     }
 
-    /** The rows of all pages, and the count that was requested after them. */
-    private record Result(List<Row> rows, long count) {}
+    /** The rows of all pages, the count that was requested after them, and the entities that any of them has skipped. */
+    private record Result(List<Row> rows, long count, Set<String> skipped) {}
 
     private record Answer(Query query, String sender, long sentNanos, long endedNanos, Result result) {}
 
@@ -89,6 +92,9 @@ final class ViewChecker {
     private final World world;
     private final SeededRandom random;
     private final List<Answer> answers = new ArrayList<>();
+
+    /** The model of each entity at the latest check. */
+    Map<String, ReferenceModel> models = Map.of();
 
     ViewChecker(Program program, EntityCluster cluster) {
         this.program = program;
@@ -119,10 +125,13 @@ final class ViewChecker {
                 Program.anyOf(random, Level.values()));
         long sentNanos = world.nowNanos();
         String sender = process.process().toString();
-        run(process, query).whenComplete((result, thrown) -> {
+        boolean mayFail = query.view == CartView.FAILING && random.chance(0.3);
+        run(process, query, !mayFail).whenComplete((result, thrown) -> {
             if (thrown == null) {
                 answers.add(new Answer(query, sender, sentNanos, world.nowNanos(), result));
-            } else if (process.process().isAlive() && !isAllowed(StageFailures.causeOf(thrown))) {
+            } else if (process.process().isAlive()
+                    && !isAllowed(StageFailures.causeOf(thrown))
+                    && !(mayFail && StageFailures.causeOf(thrown) instanceof ReplicationException.ViewUnavailable)) {
                 world.fail(new AssertionError("A query failed: " + query + ": " + thrown, thrown));
             }
         });
@@ -143,7 +152,7 @@ final class ViewChecker {
                                 && !(failure instanceof ReplicationException.Rejected)));
     }
 
-    private CompletionStage<Result> run(EntityProcess process, Query query) {
+    private CompletionStage<Result> run(EntityProcess process, Query query, boolean maySkip) {
         SimulatedEntityType<?> type = process.entities();
         CompletionStage<Consistency> level = switch (query.level) {
             case LINEARIZABLE -> CompletableFuture.completedFuture(Consistency.linearizable());
@@ -152,8 +161,11 @@ final class ViewChecker {
             case LOCAL -> CompletableFuture.completedFuture(Consistency.local());
         };
         return level.thenCompose(consistency -> {
-            ViewQuery<Entry> all =
+            Set<String> skipped = new TreeSet<>();
+            ViewQuery<Entry> strict =
                     type.query(query.view.view).withConsistency(consistency).from(query.bound);
+            ViewQuery<Entry> all =
+                    maySkip && query.view == CartView.FAILING ? strict.skipFailed(skipped::addAll) : strict;
             ViewQuery<Entry> selected = query.bucket == EVEN_BUCKETS
                     ? all.prefixes(List.of(Key.of(0), Key.of(2)))
                     : query.bucket == ANY_BUCKET ? all : all.prefix(query.bucket);
@@ -164,7 +176,7 @@ final class ViewChecker {
                             Optional.empty(),
                             rows)
                     .thenCompose(done -> selected.count(TIMEOUT))
-                    .thenApply(count -> new Result(rows, count));
+                    .thenApply(count -> new Result(rows, count, skipped));
         });
     }
 
@@ -191,15 +203,23 @@ final class ViewChecker {
     void checkFinalStates(Map<String, View> states) {
         EntityProcess operator = cluster.commands().process();
         for (CartView view : CartView.of(program, Release.of(operator.process().system()))) {
+            Set<String> broken = view == CartView.FAILING ? brokenIn(states) : Set.of();
             for (Query query : List.of(
                     new Query(view, ANY_BUCKET, 0, false, 2, Level.LINEARIZABLE), generate(view, Level.LEASE))) {
                 List<Row> expected = states.entrySet().stream()
+                        .filter(state -> !broken.contains(state.getKey()))
                         .flatMap(state -> query.rowsOf(state.getKey(), state.getValue()).stream())
                         .sorted(query.order())
                         .toList();
-                Result result = cluster.retry("A query keeps failing", () -> run(operator, query));
-                requireEqual("A view is wrong", new Result(expected, expected.size()), result, query);
-                if (query.bucket == ANY_BUCKET && !query.isDescending && hasSixthVersion()) {
+                Result result = cluster.retry("A query keeps failing", () -> run(operator, query, true));
+                requireEqual("A view is wrong", new Result(expected, expected.size(), broken), result, query);
+                if (!broken.isEmpty()) {
+                    require(
+                            cluster.join(run(operator, query, false).handle((rows, failure) -> failure != null)),
+                            "A result is partial without skipFailed",
+                            query);
+                    cluster.count("OUTCOME: ENTITY SKIPPED");
+                } else if (query.bucket == ANY_BUCKET && !query.isDescending && hasSixthVersion()) {
                     checkSkipAndDistinct(operator.entities().query(view.view).from(query.bound), expected);
                 }
             }
@@ -210,8 +230,28 @@ final class ViewChecker {
                             "A member has no status",
                             () -> operator.operations().status(group, SimulatedCluster.addressOf(node), TIMEOUT))
                     .views();
-            require(views.stream().allMatch(view -> view.problem().isEmpty()), "A view has a problem", node, views);
+            require(
+                    views.stream()
+                            .allMatch(view -> view.problem().isEmpty()
+                                    || (view.name().equals(CartView.FAILING.view.name())
+                                            && !brokenIn(states).isEmpty())),
+                    "A view has a problem",
+                    node,
+                    views);
         }
+    }
+
+    /** Returns the entities for whose states {@link CartView#FAILING} throws. */
+    Set<String> brokenIn(Map<String, View> states) {
+        return states.entrySet().stream()
+                .filter(state -> isBroken(CartView.FAILING, state.getKey(), state.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isBroken(CartView view, String entityId, View state) {
+        return view == CartView.FAILING
+                && Objects.requireNonNull(models.get(entityId)).breaksView(state);
     }
 
     private void checkSkipAndDistinct(ViewQuery<Entry> query, List<Row> expected) {
@@ -251,10 +291,21 @@ final class ViewChecker {
                     maxCount += 2; // Its states are unknown.
                     continue;
                 }
-                List<List<Row>> candidates =
-                        history.statesBetween(id, request -> isCovered(request, answer), answer.endedNanos).stream()
-                                .map(state -> query.rowsOf(id, state))
-                                .toList();
+                boolean isSkipped = answer.result.skipped.contains(id);
+                if (isSkipped && id.equals(ProgramRequests.IDLE_ENTITY) && program.has(Operation.UPDATE)) {
+                    maxCount++; // It fails on a faulty canary.
+                    continue;
+                }
+                List<View> states = history.statesBetween(id, request -> isCovered(request, answer), answer.endedNanos);
+                require(
+                        states.stream().anyMatch(state -> isBroken(query.view, id, state) == isSkipped),
+                        "A query names the wrong entities as skipped",
+                        id,
+                        answer);
+                List<List<Row>> candidates = states.stream()
+                        .filter(state -> isSkipped || !isBroken(query.view, id, state))
+                        .map(state -> isBroken(query.view, id, state) ? List.<Row>of() : query.rowsOf(id, state))
+                        .toList();
                 check(rows.stream().filter(row -> row.entityId().equals(id)).toList(), candidates, answer);
                 minCount += candidates.stream().mapToInt(List::size).min().orElseThrow();
                 maxCount += candidates.stream().mapToInt(List::size).max().orElseThrow();

@@ -3,19 +3,26 @@ package org.uitto.laboratory.simulate.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.uitto.laboratory.simulate.ClusterPreset;
+import org.uitto.laboratory.simulate.SimulateCommand;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.cluster.OperatorAction;
+import picocli.CommandLine;
 
 /** Runs the first seeds of {@code simulate --programs}. A run throws if it differs from the reference model. */
 class ProgramSimulationTest {
@@ -99,7 +106,35 @@ class ProgramSimulationTest {
 
         Stream.concat(
                         Stream.of(Edit.values()).map(Edit::name),
-                        Stream.of("ROLLED BACK", "CANARY ROLLED BACK", "SKIPPED", "SKIPPED MIGRATION"))
+                        Stream.of(
+                                "ROLLED BACK",
+                                "CANARY ROLLED BACK",
+                                "ROLLBACK REFUSED",
+                                "ROLLED BACK DURING A SPLIT",
+                                "SKIPPED",
+                                "SKIPPED MIGRATION"))
                 .forEach(kind -> assertTrue(choices.contains("RELEASE: " + kind), kind));
+        assertTrue(choices.containsAll(Set.of("OUTCOME: VIEW KEPT WORKING", "OUTCOME: ENTITY SKIPPED")));
+    }
+
+    @Tag("long")
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.DAYS) // The search has its own limit.
+    void aTimedSearchOfReleasesWithJacksonFindsNothing() {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+
+        int exitCode = new CommandLine(new SimulateCommand())
+                .setOut(writer)
+                .setErr(writer)
+                .execute(
+                        "--releases",
+                        "--json",
+                        "--seed=" + Long.getLong("uitto.simulation.first-seed", 1_000),
+                        "--minutes=" + Long.getLong("uitto.simulation.release-minutes", 2));
+
+        System.out.println(output);
+        assertEquals(0, exitCode, output::toString);
+        assertTrue(output.toString().toUpperCase(Locale.ROOT).contains("JACKSON"), output::toString);
     }
 }

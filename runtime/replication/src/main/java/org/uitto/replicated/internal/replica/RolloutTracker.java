@@ -48,13 +48,9 @@ final class RolloutTracker {
     private boolean hasLogged;
     private boolean isScheduled;
 
-    /** The origin that all members had in the last complete round. */
-    private long sharedOrigin;
+    /** Whether this node leads as the only voter. It cannot install a state, so it reports a negative origin, and its learners copy its state. */
+    private boolean isSoleVoter;
 
-    /** The origin of this replica's state at the start of the round. */
-    private long roundOrigin;
-
-    private boolean hasOtherOrigin;
     private boolean hasRequestedState;
 
     /** The voters to which this node may transfer its leadership in this round. */
@@ -78,9 +74,9 @@ final class RolloutTracker {
         }
     }
 
+    /** A lower origin may appear at any time, with a member that joins or restarts. */
     private boolean isAsking() {
-        long origin = replica.applied.origin();
-        return isStarted && (!isComplete || (origin != 0 && origin != sharedOrigin));
+        return isStarted && (!isComplete || replica.applied.origin() != 0);
     }
 
     private void repeat() {
@@ -112,13 +108,12 @@ final class RolloutTracker {
         isRoundDue = false;
         successors = status.role() == GroupStatus.Role.LEADER ? Set.copyOf(members.voters()) : Set.of();
         awaited.clear();
-        roundOrigin = replica.applied.origin();
-        hasOtherOrigin = false;
+        isSoleVoter = successors.size() == 1;
         hasRequestedState = false;
         if (Math.max(members.version(), replica.setup.version().get()) >= ProtocolVersion.SIXTH) {
             awaited.addAll(members.peersOf(status.node()));
         }
-        if (awaited.isEmpty()) {
+        if (awaited.isEmpty() && !isComplete) {
             complete();
         }
         awaited.forEach(this::requestReport);
@@ -134,10 +129,12 @@ final class RolloutTracker {
             if (report.wantsReply()) {
                 send(report.from().contact(), own, false);
             }
-            if (report.release() == own && report.origin() != replica.applied.origin()) {
-                onOtherOrigin(report);
+            if (report.release() == own
+                    && report.origin() < replica.applied.origin()
+                    && -report.origin() != replica.applied.origin()) {
+                onLowerOrigin(report);
             }
-            if (!isAsking()) {
+            if (!isStarted || isComplete) {
                 return;
             } else if (report.release() != own) {
                 onOtherRelease(report.from().node(), report.unreadableCount());
@@ -148,14 +145,11 @@ final class RolloutTracker {
     }
 
     /** Both states have all acknowledged values, so the replica serves until it has the copy. A leader cannot install one. */
-    private void onOtherOrigin(ReleaseReport report) {
-        hasOtherOrigin = true;
-        if (report.origin() > replica.applied.origin() || hasRequestedState || !hasUsableState()) {
+    private void onLowerOrigin(ReleaseReport report) {
+        if ((hasRequestedState && report.origin() >= 0) || isSoleVoter || !hasUsableState()) {
             return;
         }
-        sharedOrigin = 0;
         hasRequestedState = true;
-        start();
         if (successors.size() > 1) {
             replica.raft.tell(new RaftInput.TransferLeadership(
                     Optional.of(report.from().node()).filter(successors::contains)));
@@ -194,7 +188,7 @@ final class RolloutTracker {
 
     private void complete() {
         isComplete = true;
-        sharedOrigin = hasOtherOrigin ? 0 : roundOrigin;
+
         replica.execute(() -> replica.applied.store().ifPresent(StateStore::onRolledOut));
     }
 
@@ -209,7 +203,7 @@ final class RolloutTracker {
                                 new Participant(replica.setup.self(), peers.contact()),
                                 own,
                                 unreadableCount,
-                                hasUsableState() ? replica.applied.origin() : Long.MAX_VALUE,
+                                hasUsableState() ? (isSoleVoter ? -1 : 1) * replica.applied.origin() : Long.MAX_VALUE,
                                 wantsReply)));
     }
 

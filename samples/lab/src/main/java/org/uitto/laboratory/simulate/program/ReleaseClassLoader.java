@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -34,15 +35,22 @@ final class ReleaseClassLoader extends ClassLoader {
         if (known != null) {
             return known;
         }
-        try (InputStream file = getParent().getResourceAsStream(swap(name).replace('.', '/') + ".class")) {
-            if (file == null || (name.equals(VersionedState.Message.class.getName()) && !release.has(Edit.ADD_CLASS))) {
-                throw new ClassNotFoundException(name);
+        byte[] code = classFile(name.replace('.', '/') + ".class");
+        if (code == null || (name.equals(VersionedState.Message.class.getName()) && !release.has(Edit.ADD_CLASS))) {
+            throw new ClassNotFoundException(name);
+        }
+        return defineClass(name, code, 0, code.length, VersionedState.class.getProtectionDomain());
+    }
+
+    private byte @Nullable [] classFile(String path) {
+        try (InputStream file = getParent().getResourceAsStream(swap(path))) {
+            if (file == null) {
+                return null;
             }
             String content = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
-            byte[] code = (PART.matcher(name).find() ? swap(content) : content).getBytes(StandardCharsets.ISO_8859_1);
-            return defineClass(name, code, 0, code.length, VersionedState.class.getProtectionDomain());
+            return (PART.matcher(path).find() ? swap(content) : content).getBytes(StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            throw new ClassNotFoundException(name, e);
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -57,10 +65,11 @@ final class ReleaseClassLoader extends ClassLoader {
     /** Replicas compare their states only if their class files are equal, so these must differ between releases. */
     @Override
     public @Nullable InputStream getResourceAsStream(String name) {
-        InputStream file = super.getResourceAsStream(name);
-        return file != null && name.startsWith(STATE.replace('.', '/'))
-                ? new SequenceInputStream(
-                        file, new ByteArrayInputStream(release.toString().getBytes(StandardCharsets.UTF_8)))
-                : file;
+        byte[] code = name.startsWith(STATE.replace('.', '/')) ? classFile(name) : null;
+        return code == null
+                ? super.getResourceAsStream(name)
+                : new SequenceInputStream(
+                        new ByteArrayInputStream(code),
+                        new ByteArrayInputStream(release.toString().getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -63,15 +63,18 @@ class FirstReleaseRewriteTest {
                     }
                     Size size = AskPattern.<Ask, Size>ask(box, to -> new Ask(step.equals("write"), to), timeout, system.scheduler())
                             .toCompletableFuture().join();
-                    if (step.equals("rewrite")) {
-                        var operations = Raft.get(system).operations();
-                        System.out.println(operations.transferLeadership("box", Optional.empty(), timeout).toCompletableFuture().join());
-                        for (String node : operations.contacts()) {
-                            System.out.println(operations.takeSnapshot("box", node, timeout).toCompletableFuture().join());
-                        }
-                    }
+                    %s
                     System.out.println("width " + size.width() + ", height " + size.height());
                 }
+            }
+            """;
+
+    /** What the commands {@code transfer} and {@code snapshot} call. Release 0.1 lacks this API. */
+    private static final String REWRITE = """
+            var operations = Raft.get(system).operations();
+            System.out.println(operations.transferLeadership("box", Optional.empty(), timeout).toCompletableFuture().join());
+            for (String node : operations.contacts()) {
+                System.out.println(operations.takeSnapshot("box", node, timeout).toCompletableFuture().join());
             }
             """;
 
@@ -104,7 +107,8 @@ class FirstReleaseRewriteTest {
     }
 
     private void run(String library, String fields, String step) throws Exception {
-        Path source = Files.writeString(folder.resolve("Box.java"), PROGRAM.formatted(fields));
+        Path source = Files.writeString(
+                folder.resolve("Box.java"), PROGRAM.formatted(fields, step.equals("rewrite") ? REWRITE : ""));
         assertEquals(
                 0,
                 ToolProvider.getSystemJavaCompiler()

@@ -78,7 +78,7 @@ class OperatingProceduresTest {
         run("mv data kept; mkdir data; mv discarded-a data/a");
         launch("a");
         assertAdditionGives(10);
-        run("config/uitto backup all discarded.uitto" + CLIENT);
+        run("config/uitto backup all discarded.uitto --allow-unreachable" + CLIENT);
     }
 
     @Test

@@ -98,7 +98,7 @@
     <tests.at-once>1</tests.at-once>
     <!-- As in .mvn/jvm.config: tests end before the second compiler would pay, and need half the processor time without it. -->
     <tests.jit-level>1</tests.jit-level>
-    <!-- The number of processors that the tests see, which selects the event loop or thread pools; -1 for the machine's. -->
+    <!-- The number of processors that the tests see, which limits the work that may leave the event loop; -1 for the machine's. -->
     <tests.processors>-1</tests.processors>
     <warnings.fail>true</warnings.fail>
     <!-- Whether to omit the runnable jars. -->

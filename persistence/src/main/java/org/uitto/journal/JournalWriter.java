@@ -88,7 +88,16 @@ final class JournalWriter {
 
     /** Queues a request, which is completed after all earlier ones. */
     void send(JournalRequest request) {
+        enqueue(request);
+        wake();
+    }
+
+    /** Queues a request like {@link #send}, but an idle writer takes it only after {@link #wake}. */
+    void enqueue(JournalRequest request) {
         queue.add(request);
+    }
+
+    void wake() {
         if (isIdle) {
             LockSupport.unpark(thread);
         }

@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.AtomicWrite;
@@ -50,6 +52,12 @@ public final class SegmentJournal extends AsyncWriteJournal {
     private final JournalWriter writer;
     private final JournalAccess access;
     private final Executor replayDispatcher;
+    private boolean isWakeQueued;
+
+    /** Follows the writes that are already in the mailbox, so that they share one fsync. */
+    private enum WakeWriter implements NoSerializationVerificationNeeded, DeadLetterSuppression {
+        INSTANCE
+    }
 
     /**
      * Creates the plugin; called by Pekko.
@@ -122,6 +130,10 @@ public final class SegmentJournal extends AsyncWriteJournal {
     public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
         return ReceiveBuilder.create()
                 .match(JournalAccess.Request.class, request -> request.reply().complete(access))
+                .match(WakeWriter.class, wake -> {
+                    isWakeQueued = false;
+                    writer.wake();
+                })
                 .build()
                 .onMessage();
     }
@@ -133,7 +145,11 @@ public final class SegmentJournal extends AsyncWriteJournal {
             writes.add(prepare(message));
         }
         Promise<Iterable<Optional<Exception>>> promise = Futures.promise();
-        writer.send(new JournalRequest.Write(writes, promise));
+        writer.enqueue(new JournalRequest.Write(writes, promise));
+        if (!isWakeQueued) {
+            isWakeQueued = true;
+            self().tell(WakeWriter.INSTANCE, self());
+        }
         return promise.future();
     }
 

@@ -2,6 +2,7 @@ package org.uitto.loop;
 
 import java.nio.channels.Selector;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -18,12 +19,10 @@ import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;
 
 /**
- * A single thread that runs tasks in FIFO order and polls sockets. When there are no tasks, it runs a <em>poll</em>: a
- * task that waits until a socket is ready or a new task arrives. Under continuous load it polls without waiting after
- * every {@value #TASKS_BETWEEN_POLLS} tasks.
- *
- * <p>Priority tasks and normal tasks alternate, so the next task of either kind waits for at most one of the other
- * kind.
+ * A single thread that runs tasks and polls sockets, in <em>turns</em>. A turn runs the queue of each {@link Stage} in FIFO
+ * order: I/O, actors, handlers, actors and I/O again. So all groups handle their input before their output is written, and
+ * they share the socket writes and the fsync. Each turn ends with a <em>poll</em>: a task that, if no other is queued, waits
+ * until a socket is ready or a task arrives.
  *
  * <p>A poll is Pekko's own code, which calls {@link Selector#select} once. The loop needs the selector only to wake
  * itself; until it {@linkplain #setSelector knows the selector}, a separate thread polls, as it would without the loop.
@@ -32,15 +31,17 @@ import scala.concurrent.CanAwait;
  * {@code blocking}, and otherwise when the {@link StallDetector} notices it.
  */
 final class EventLoop {
-    static final int TASKS_BETWEEN_POLLS = 64;
+    /** The time after which a stage starts no further task, so that it cannot starve the others or the sockets. */
+    static final long STAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
     static final String THREAD_SUFFIX = "-event-loop";
 
     private static final Thread NO_THREAD = new Thread(() -> {}, "none");
     private static final Runnable NO_OP = EventLoop::noOp;
 
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final Queue<Runnable> priorityTasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> ioTasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> actorTasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> handlerTasks = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> polls = new ConcurrentLinkedQueue<>();
 
     /**
@@ -48,7 +49,7 @@ final class EventLoop {
      */
     private final AtomicReference<Runnable> wakeup = new AtomicReference<>(NO_OP);
 
-    private final StallDetector stalls = new StallDetector(this);
+    private final ThreadLoad load = new ThreadLoad();
     private final BlockContext blockContext = new ThreadHandover();
     private final ThreadFactory threadFactory;
     private final Executor fallbackPoller;
@@ -96,7 +97,7 @@ final class EventLoop {
         if (users > 0 || leaveNumber != leaveCount) {
             return;
         }
-        if (tasks.isEmpty() && priorityTasks.isEmpty() && Thread.currentThread() == loopThread) {
+        if (!hasTasks() && Thread.currentThread() == loopThread) {
             loopThread = NO_THREAD;
             step.incrementAndGet(); // The next thread starts outside a task.
         } else {
@@ -104,35 +105,30 @@ final class EventLoop {
         }
     }
 
-    /** Submits a task. Thread-safe. */
+    /** Submits a task of {@link Stage#ACTORS}. Thread-safe. */
     void execute(Runnable task) {
-        tasks.add(task);
+        execute(Stage.ACTORS, task);
+    }
+
+    /** Submits a task. Thread-safe. */
+    void execute(Stage stage, Runnable task) {
+        queueOf(stage).add(task);
         wake();
     }
 
-    /**
-     * Submits a task that, when its turn comes, moves to the end of the queue once. Thread-safe.
-     *
-     * <p>A follower's log write takes two tasks, of the log store and of the journal. This lets both precede the task that applies
-     * the committed entries, so that the disk works in parallel with it.
-     */
-    void executeYielding(Runnable task) {
-        execute(() -> {
-            if (tasks.isEmpty()) {
-                task.run();
-            } else {
-                execute(task);
-            }
-        });
+    private Queue<Runnable> queueOf(Stage stage) {
+        return switch (stage) {
+            case IO -> ioTasks;
+            case ACTORS -> actorTasks;
+            case HANDLERS -> handlerTasks;
+        };
     }
 
-    /** Submits a priority task. Thread-safe. */
-    void executePriority(Runnable task) {
-        priorityTasks.add(task);
-        wake();
+    private boolean hasTasks() {
+        return !ioTasks.isEmpty() || !actorTasks.isEmpty() || !handlerTasks.isEmpty();
     }
 
-    /** Submits a poll, which runs when there are no tasks or after a batch of them. Thread-safe. */
+    /** Submits a poll, which runs at the end of a turn. Thread-safe. */
     void executePoll(Runnable poll) {
         if (knownSelector.filter(Selector::isOpen).isPresent()) {
             polls.add(poll);
@@ -160,8 +156,8 @@ final class EventLoop {
                 : Optional.empty();
     }
 
-    StallDetector stalls() {
-        return stalls;
+    ThreadLoad load() {
+        return load;
     }
 
     /** Returns a number that identifies the running task; even if there is none. */
@@ -201,36 +197,62 @@ final class EventLoop {
 
     private void run() {
         Thread current = Thread.currentThread();
+        ThreadLoad.Meter meter = load.meter();
         while (loopThread == current) {
-            if (runTasks(current) > 0 && busyPollNanos > 0) {
+            if (runTurn(current, meter) > 0 && busyPollNanos > 0) {
                 busyUntilNanos = System.nanoTime() + busyPollNanos;
             }
             if (loopThread == current) {
                 round.incrementAndGet();
-                pollOrPark(current);
+                pollOrPark(current, meter);
             }
         }
         wake(); // The last task may have changed the selector after the next thread began to wait.
     }
 
     /** Returns the number of tasks that have run. */
-    private int runTasks(Thread current) {
+    private int runTurn(Thread current, ThreadLoad.Meter meter) {
+        int done = runStage(Stage.IO, current, meter) + runStage(Stage.ACTORS, current, meter);
+        if (hasOneHandlerTask()) {
+            // There is little to combine, so the disk and the peers should work while the handler runs.
+            done += runStage(Stage.IO, current, meter);
+        }
+        return done
+                + runStage(Stage.HANDLERS, current, meter)
+                + runStage(Stage.ACTORS, current, meter)
+                + runStage(Stage.IO, current, meter);
+    }
+
+    private boolean hasOneHandlerTask() {
+        Iterator<Runnable> queued = handlerTasks.iterator();
+        if (!queued.hasNext()) {
+            return false;
+        }
+        queued.next();
+        return !queued.hasNext();
+    }
+
+    /** Runs tasks of {@code stage} until none is left or its time is up, and returns their number. */
+    private int runStage(Stage stage, Thread current, ThreadLoad.Meter meter) {
+        if (queueOf(stage).isEmpty()) {
+            return 0;
+        }
+        long endNanos = System.nanoTime() + STAGE_NANOS;
         int done = 0;
-        while (done < TASKS_BETWEEN_POLLS && loopThread == current) {
-            boolean isPriorityTurn = done % 2 == 0;
-            if (!runNext(isPriorityTurn ? priorityTasks : tasks) && !runNext(isPriorityTurn ? tasks : priorityTasks)) {
+        while (loopThread == current && runNext(stage, meter)) {
+            done++;
+            if (System.nanoTime() - endNanos >= 0) {
                 break;
             }
-            done++;
         }
         return done;
     }
 
-    private boolean runNext(Queue<Runnable> queue) {
-        Runnable task = queue.poll();
+    private boolean runNext(Stage stage, ThreadLoad.Meter meter) {
+        Runnable task = queueOf(stage).poll();
         if (task != null) {
             long own = step.incrementAndGet();
-            run(task);
+            run(stage, task, meter);
             if (!step.compareAndSet(own, own + 1)) {
                 awaitSuccessor();
             }
@@ -244,13 +266,16 @@ final class EventLoop {
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // Yielding affects only speed.
-    private void pollOrPark(Thread current) {
+    private void pollOrPark(Thread current, ThreadLoad.Meter meter) {
         Runnable poll = polls.poll();
         Runnable wake = poll == null ? () -> LockSupport.unpark(current) : knownSelector.orElseThrow()::wakeup;
         wakeup.set(wake);
-        if (!tasks.isEmpty() || !priorityTasks.isEmpty() || (poll == null && !polls.isEmpty())) {
+        long startNanos = System.nanoTime();
+        boolean isSpinning = false;
+        if (hasTasks() || (poll == null && !polls.isEmpty())) {
             wake.run(); // Work arrived before the wakeup action was set, so the wait must return at once.
-        } else if (busyPollNanos > 0 && System.nanoTime() - busyUntilNanos < 0) {
+        } else if (busyPollNanos > 0 && startNanos - busyUntilNanos < 0) {
+            isSpinning = true;
             Thread.yield(); // Keeps the core awake without delaying a thread that has work.
             wake.run();
         }
@@ -258,14 +283,17 @@ final class EventLoop {
             LockSupport.park(this);
         } else {
             isPollingItself = true;
-            run(poll);
+            run(Stage.IO, poll, meter);
         }
         wakeup.set(NO_OP);
+        if (isSpinning) {
+            meter.addSpin(System.nanoTime() - startNanos);
+        }
     }
 
-    private static void run(Runnable task) {
+    private static void run(Stage stage, Runnable task, ThreadLoad.Meter meter) {
         try {
-            task.run();
+            meter.run(stage, task);
         } catch (Throwable e) { // As in a thread pool, the actor system's handler decides whether the process exits.
             Thread current = Thread.currentThread();
             current.getUncaughtExceptionHandler().uncaughtException(current, e);

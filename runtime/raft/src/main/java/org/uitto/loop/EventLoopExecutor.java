@@ -2,19 +2,18 @@ package org.uitto.loop;
 
 import com.typesafe.config.Config;
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
@@ -25,103 +24,87 @@ import scala.concurrent.ExecutionContext;
 /**
  * Runs a dispatcher on the actor system's event loop: set {@code executor = "org.uitto.loop.EventLoopExecutor"} in its
  * configuration. All such dispatchers of a system share one loop and therefore one thread, so their tasks should be
- * short. A dispatcher with {@code goes-first = on} has priority: its next task waits for at most one task
- * of the others.
+ * short. A dispatcher with {@code goes-first = on} has a queue of its own, together with remoting, so its tasks do not wait
+ * for all others.
  *
- * <p>Uitto's own dispatchers use their {@code fork-join-executor} instead on a machine with more than {@code uitto.event-loop.max-cores}.
- * The one for handlers also does while the loop is congested.
+ * <p>Uitto's own dispatchers use their {@code fork-join-executor} instead while the loop does not keep up; see
+ * {@code uitto.event-loop.max-cores}.
  */
 public final class EventLoopExecutor extends ExecutorServiceConfigurator {
-    private static final Map<ActorSystem.Settings, WeakReference<EventLoop>> LOOPS = new WeakHashMap<>();
+    private static final Map<ActorSystem.Settings, WeakReference<LoadMonitor>> MONITORS = new WeakHashMap<>();
 
     private static final String OWN_PREFIX = "uitto.event-loop.";
     private static final String HANDLERS = OWN_PREFIX + "handlers";
 
-    private final EventLoop loop;
+    private final LoadMonitor monitor;
     private final boolean hasPriority;
-    private final boolean prefersPools;
     private final ExecutorServiceConfigurator pools;
 
     /** Called by Pekko. */
     public EventLoopExecutor(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
-        this.loop = loopFor(prerequisites);
+        this.monitor = monitorFor(prerequisites);
         this.hasPriority = config.hasPath("goes-first") && config.getBoolean("goes-first");
-        this.prefersPools = prefersPools(prerequisites.settings().config());
         this.pools = new ForkJoinExecutorConfigurator(config.getConfig("fork-join-executor"), prerequisites);
     }
 
-    /** An application that puts its default dispatcher on the loop has chosen one thread for everything. */
-    private static boolean prefersPools(Config config) {
-        return Runtime.getRuntime().availableProcessors() > config.getInt(OWN_PREFIX + "max-cores")
-                && !config.getString("pekko.actor.default-dispatcher.executor")
-                        .equals(EventLoopExecutor.class.getName());
-    }
-
-    private static EventLoop loopFor(DispatcherPrerequisites prerequisites) {
-        synchronized (LOOPS) {
-            return loopOf(prerequisites.settings()).orElseGet(() -> {
-                Duration busyPoll = prerequisites.settings().config().getDuration("uitto.event-loop.busy-poll");
-                EventLoop loop = new EventLoop(prerequisites.threadFactory(), busyPoll);
-                LOOPS.put(prerequisites.settings(), new WeakReference<>(loop));
+    private static LoadMonitor monitorFor(DispatcherPrerequisites prerequisites) {
+        synchronized (MONITORS) {
+            return monitorOf(prerequisites.settings()).orElseGet(() -> {
+                Config config = prerequisites.settings().config();
+                LoadMonitor monitor = new LoadMonitor(
+                        new EventLoop(prerequisites.threadFactory(), config.getDuration("uitto.event-loop.busy-poll")),
+                        OffloadPolicy.of(config, Runtime.getRuntime().availableProcessors()));
+                MONITORS.put(prerequisites.settings(), new WeakReference<>(monitor));
                 prerequisites
                         .scheduler()
                         .scheduleWithFixedDelay(
-                                StallDetector.INTERVAL,
-                                StallDetector.INTERVAL,
-                                loop.stalls(),
+                                LoadMonitor.INTERVAL,
+                                LoadMonitor.INTERVAL,
+                                monitor,
                                 ExecutionContext.parasitic$.MODULE$);
-                return loop;
+                return monitor;
             });
+        }
+    }
+
+    /** Returns the monitor of the system with these settings, if any of its dispatchers uses a loop. */
+    static Optional<LoadMonitor> monitorOf(ActorSystem.Settings settings) {
+        synchronized (MONITORS) {
+            return Optional.ofNullable(MONITORS.get(settings)).map(WeakReference::get);
         }
     }
 
     /** Returns the loop of the system with these settings, if any of its dispatchers uses one. */
     static Optional<EventLoop> loopOf(ActorSystem.Settings settings) {
-        synchronized (LOOPS) {
-            return Optional.ofNullable(LOOPS.get(settings)).map(WeakReference::get);
-        }
+        return monitorOf(settings).map(LoadMonitor::loop);
     }
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-        if (prefersPools && id.startsWith(OWN_PREFIX) && !id.equals(TcpSelectorFinder.DISPATCHER)) {
-            return pools.createExecutorServiceFactory(id, threadFactory);
-        } else if (id.equals(HANDLERS)) {
-            return () -> withPoolForCongestion(
-                    pools.createExecutorServiceFactory(id, threadFactory).createExecutorService());
-        }
-        return () -> new LoopExecutorService(loop, queueOf(id), () -> {});
-    }
-
-    /** The choice is made when a task's turn comes, so that the tasks that are already queued leave the loop too. */
-    private ExecutorService withPoolForCongestion(ExecutorService pool) {
-        Consumer<Runnable> queue = task -> loop.executeYielding(() -> {
-            if (loop.stalls().isCongested() && !pool.isShutdown()) {
-                pool.execute(task);
-            } else {
-                task.run();
-            }
-        });
-        return new LoopExecutorService(loop, queue, () -> loop.execute(pool::shutdown));
-    }
-
-    private Consumer<Runnable> queueOf(String id) {
+        EventLoop loop = monitor.loop();
+        Stage stage = id.equals(HANDLERS) ? Stage.HANDLERS : hasPriority ? Stage.IO : Stage.ACTORS;
         if (id.equals(TcpSelectorFinder.DISPATCHER)) {
-            return loop::executePoll;
+            return () -> new LoopExecutorService(loop, loop::executePoll, () -> {});
+        } else if (!id.startsWith(OWN_PREFIX)) {
+            return () -> new LoopExecutorService(loop, task -> loop.execute(stage, task), () -> {});
         }
-        return hasPriority ? loop::executePriority : loop::execute;
+        return () -> {
+            ExecutorService pool =
+                    pools.createExecutorServiceFactory(id, threadFactory).createExecutorService();
+            return new LoopExecutorService(loop, new OffloadingExecutor(monitor, stage, pool), pool::shutdown);
+        };
     }
 
     /** One dispatcher's view of the loop. Tasks submitted before shutdown still run. */
     private static final class LoopExecutorService extends AbstractExecutorService {
         private final EventLoop loop;
-        private final Consumer<Runnable> queue;
+        private final Executor queue;
         private final Runnable onShutdown;
         private final AtomicBoolean shutdown = new AtomicBoolean();
         private final CountDownLatch terminated = new CountDownLatch(1);
 
-        LoopExecutorService(EventLoop loop, Consumer<Runnable> queue, Runnable onShutdown) {
+        LoopExecutorService(EventLoop loop, Executor queue, Runnable onShutdown) {
             this.onShutdown = onShutdown;
             this.loop = loop;
             this.queue = queue;
@@ -134,13 +117,13 @@ public final class EventLoopExecutor extends ExecutorServiceConfigurator {
                 throw new RejectedExecutionException(
                         "The task was rejected: the dispatcher of this event loop is shut down.");
             }
-            queue.accept(task);
+            queue.execute(task);
         }
 
         @Override
         public void shutdown() {
             if (!shutdown.getAndSet(true)) {
-                queue.accept(terminated::countDown);
+                queue.execute(terminated::countDown);
                 onShutdown.run();
                 loop.leave();
             }

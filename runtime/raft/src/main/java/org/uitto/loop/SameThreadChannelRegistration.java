@@ -21,6 +21,9 @@ final class SameThreadChannelRegistration implements ChannelRegistration {
     private final Supplier<Optional<SelectableChannel>> channel;
     private Optional<SelectionKey> key = Optional.empty();
 
+    /** Pekko applies such a change later. A direct change could overtake it, and the connection would then never read again. */
+    private volatile boolean hasDisabledIndirectly;
+
     /**
      * Wraps Pekko's registration.
      *
@@ -43,6 +46,7 @@ final class SameThreadChannelRegistration implements ChannelRegistration {
     @Override
     public void disableInterest(int operations) {
         if (!tryChange(interest -> interest & ~operations)) {
+            hasDisabledIndirectly = true;
             indirect.disableInterest(operations);
         }
     }
@@ -59,7 +63,7 @@ final class SameThreadChannelRegistration implements ChannelRegistration {
 
     private boolean tryChange(IntUnaryOperator interest) {
         Optional<Selector> selector = loop.selectorIfOnLoop();
-        if (selector.isEmpty()) {
+        if (selector.isEmpty() || hasDisabledIndirectly) {
             return false;
         } else if (key.isEmpty()) {
             key = channel.get().map(known -> known.keyFor(selector.get()));

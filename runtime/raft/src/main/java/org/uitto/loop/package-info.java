@@ -2,10 +2,11 @@
  * An event loop: one thread that both runs actors and polls sockets, replacing a thread pool and Pekko's selector
  * thread.
  *
- * <p>On a node with one or two cores, waking threads is most of the cost of a command. With Pekko's dispatchers, each
+ * <p>With thread pools, waking threads is much of the cost of a command. With Pekko's dispatchers, each
  * incoming message wakes the selector thread, which wakes a pool thread, which wakes the selector thread again to
  * resume reading. {@link org.uitto.loop.EventLoop} polls the sockets itself and blocks only when it has no other work.
- * It never spins. See docs/internals/mechanisms/threads.md for the rationale.
+ * {@link org.uitto.loop.OffloadPolicy} moves work to pools while the loop does not keep up.
+ * See docs/internals/mechanisms/threads.md for the rationale.
  *
  * <p>It is enabled by configuration alone (uitto.conf): {@link org.uitto.loop.EventLoopExecutor} runs the
  * dispatchers that name it, {@code uitto.event-loop.selector} is the dispatcher for Pekko's selector, and

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import scala.Function0;
 import scala.concurrent.Await;
 import scala.concurrent.Promise;
@@ -164,57 +166,64 @@ class EventLoopTest {
         assertSeesASocketThatIsReady();
     }
 
-    @Test
-    void priorityTasksAlternateWithNormalTasks() throws InterruptedException {
-        CountDownLatch loopWaits = new CountDownLatch(1);
-        CountDownLatch allAreThere = new CountDownLatch(1);
-        StringBuilder turns = new StringBuilder();
-        loop.execute(() -> {
-            loopWaits.countDown();
-            awaitOnLoop(allAreThere);
+    @ParameterizedTest
+    @EnumSource(Stage.class)
+    void aStageThatIsNeverEmptyStarvesNeitherTheOthersNorTheSockets(Stage busy) throws Exception {
+        startPolling();
+        loop.execute(busy, new Runnable() {
+            @Override
+            public void run() {
+                if (selector.isOpen()) {
+                    loop.execute(busy, this);
+                }
+            }
         });
-        loopWaits.await();
-        for (int i = 0; i < 200; i++) {
-            loop.execute(() -> turns.append("-"));
-        }
-        for (int i = 0; i < 100; i++) {
-            loop.executePriority(() -> turns.append("+"));
-        }
-        allAreThere.countDown();
-        runAndAwait(() -> {});
-        String alternating = "-+".repeat(100);
-        assertEquals(alternating.substring(1), turns.substring(turns.indexOf("+"), turns.lastIndexOf("+") + 1));
-        assertTrue(turns.indexOf("+") <= 1, () -> "waits for at most one normal task: " + turns);
-        assertEquals(300, turns.length());
-    }
+        CountDownLatch done = new CountDownLatch(Stage.values().length);
 
-    @Test
-    void yieldingTasksMoveToTheEndOnceAndKeepTheirOrder() throws InterruptedException {
-        CountDownLatch allAreQueued = new CountDownLatch(1);
-        CountDownLatch done = new CountDownLatch(1);
-        List<String> order = new ArrayList<>();
-        loop.execute(() -> awaitOnLoop(allAreQueued));
-        loop.execute(() -> loop.execute(() -> {
-            order.add("successor");
-            loop.execute(() -> {
-                order.add("its successor");
-                done.countDown();
-            });
-        }));
-        loop.executeYielding(() -> order.add("first"));
-        loop.executeYielding(() -> order.add("second"));
-        allAreQueued.countDown();
+        for (Stage stage : Stage.values()) {
+            loop.execute(stage, done::countDown);
+        }
 
         assertTrue(done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-        assertEquals(List.of("successor", "first", "second", "its successor"), order);
+        assertSeesASocketThatIsReady();
     }
 
     @Test
-    void runsAYieldingTaskThatHasMovedBehindTheDepartureOfTheLastUser() throws InterruptedException {
+    void theOutputOfSeveralGroupsFollowsAllTheirWork() {
+        // Repeated, because a pause of the thread ends a stage early.
+        await().until(() -> turnOf(3).equals("AAAHHHIII"));
+    }
+
+    @Test
+    void theOutputOfASingleGroupPrecedesItsHandler() {
+        await().until(() -> turnOf(1).equals("AIH"));
+    }
+
+    /** Returns the initials of the stages, for input to {@code groups} actors that each notify a handler and write. */
+    private String turnOf(int groups) throws InterruptedException {
+        BlockingQueue<String> ran = new LinkedBlockingQueue<>();
+        loop.execute(Stage.IO, () -> {
+            for (int i = 0; i < groups; i++) {
+                loop.execute(() -> {
+                    ran.add("A");
+                    loop.execute(Stage.HANDLERS, () -> ran.add("H"));
+                    loop.execute(Stage.IO, () -> ran.add("I"));
+                });
+            }
+        });
+        StringBuilder order = new StringBuilder();
+        while (order.length() < 3 * groups) {
+            order.append(ran.take());
+        }
+        return order.toString();
+    }
+
+    @Test
+    void runsAHandlerWhoseTurnFollowsTheDepartureOfTheLastUser() throws InterruptedException {
         CountDownLatch hasLeft = new CountDownLatch(1);
         CountDownLatch hasRun = new CountDownLatch(1);
         loop.execute(() -> awaitOnLoop(hasLeft));
-        loop.executeYielding(hasRun::countDown);
+        loop.execute(Stage.HANDLERS, hasRun::countDown);
         loop.leave();
         hasLeft.countDown();
 
@@ -286,7 +295,7 @@ class EventLoopTest {
         Thread thread = loopThread();
         CountDownLatch ran = new CountDownLatch(101);
         for (int i = 0; i < 100; i++) {
-            loop.executePriority(ran::countDown);
+            loop.execute(Stage.IO, ran::countDown);
         }
         loop.execute(ran::countDown);
         loop.leave();
@@ -339,6 +348,10 @@ class EventLoopTest {
 
         assertEquals(List.of(), List.copyOf(indirect));
         assertEquals(List.of(), List.copyOf(uncaught));
+
+        registration.disableInterest(SelectionKey.OP_READ);
+        runAndAwait(() -> registration.enableInterest(SelectionKey.OP_READ));
+        assertEquals(List.of("disable 1", "enable 1"), List.copyOf(indirect), "no change overtakes one from a pool");
         pipe.sink().close();
     }
 

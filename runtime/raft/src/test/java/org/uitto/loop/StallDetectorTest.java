@@ -9,6 +9,7 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,8 @@ class StallDetectorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final EventLoop loop = new EventLoop(Thread::new, Duration.ZERO);
-    private final StallDetector detector = loop.stalls();
+    private final AtomicBoolean hasStalled = new AtomicBoolean();
+    private final StallDetector detector = new StallDetector(loop, () -> hasStalled.set(true));
     private final Semaphore started = new Semaphore(0);
     private final Semaphore mayEnd = new Semaphore(0);
 
@@ -62,13 +64,13 @@ class StallDetectorTest {
         elapse(1 + StallDetector.BLOCKED_INTERVALS);
 
         assertNotEquals(first, loopThread());
-        assertTrue(detector.isCongested());
+        assertTrue(hasStalled.getAndSet(false));
         mayEnd.release();
         first.join();
         Thread second = loopThread();
         waitAtMost(TIMEOUT).until(() -> second.getState() == Thread.State.WAITING);
-        elapse(StallDetector.CONGESTED_INTERVALS);
-        assertFalse(detector.isCongested());
+        elapse(2 * StallDetector.DELAYED_INTERVALS);
+        assertFalse(hasStalled.getAndSet(false));
         assertEquals(second, loopThread());
     }
 
@@ -81,12 +83,12 @@ class StallDetectorTest {
 
         for (int i = 0; i <= StallDetector.DELAYED_INTERVALS; i++) {
             started.acquire();
-            assertFalse(detector.isCongested());
+            assertFalse(hasStalled.getAndSet(false));
             elapse(1);
             mayEnd.release();
         }
 
-        assertTrue(detector.isCongested());
+        assertTrue(hasStalled.getAndSet(false));
         assertEquals(first, loopThread());
     }
 

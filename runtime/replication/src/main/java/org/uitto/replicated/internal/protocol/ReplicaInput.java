@@ -88,6 +88,9 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     /** Repeats the requests for acknowledgements and flushes. The leader of {@code term} sends it to itself. */
     record CheckDeliveries(long term) implements OfOnePhase {}
 
+    /** Proposes the entries that have waited for the earlier messages in the mailbox. The leader sends it to itself. */
+    record FlushProposals() implements OfOnePhase {}
+
     /** Frees the results that idle sessions hold. The leader of {@code term} sends it to itself. */
     record FreeIdleSessions(long term) implements OfOnePhase {}
 

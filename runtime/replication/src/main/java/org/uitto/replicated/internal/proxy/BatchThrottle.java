@@ -1,9 +1,9 @@
 package org.uitto.replicated.internal.proxy;
 
-import java.time.Duration;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.protocol.ShortestRoundTrip;
 import org.uitto.replicated.internal.proxy.SendWindow.Permit;
 
 /**
@@ -14,9 +14,6 @@ import org.uitto.replicated.internal.proxy.SendWindow.Permit;
  * than its shortest, and its callers have several commands pending at a time. Not thread-safe.
  */
 final class BatchThrottle {
-    /** The shortest round trip is forgotten after two of these, because the network or the disks may have changed. */
-    static final Duration PERIOD = Duration.ofSeconds(30);
-
     /** The ratio to the shortest round trip above which a batch counts as having been queued. */
     private static final int QUEUED_FACTOR = 3;
 
@@ -26,17 +23,13 @@ final class BatchThrottle {
     private final SendWindow window;
     private final LongSupplier clock;
     private final Runnable onGranted;
+    private final ShortestRoundTrip shortest;
 
     /** The permit for the next batch, if one has been requested. */
     private @Nullable Permit next;
 
     private int loneCommands = MAX_LONE_COMMANDS;
     private boolean wasQueued;
-
-    // The shortest round trip in the current period and in the one before.
-    private long shortestNanos = Long.MAX_VALUE;
-    private long earlierShortestNanos = Long.MAX_VALUE;
-    private long periodStartNanos;
 
     /**
      * @param clock monotonic nanoseconds
@@ -46,7 +39,7 @@ final class BatchThrottle {
         this.window = window;
         this.clock = clock;
         this.onGranted = onGranted;
-        this.periodStartNanos = clock.getAsLong();
+        this.shortest = new ShortestRoundTrip(clock.getAsLong());
     }
 
     /** Returns whether the next batch is waiting for its turn. */
@@ -81,13 +74,7 @@ final class BatchThrottle {
     }
 
     private void onRoundTrip(long sentAtNanos, long nowNanos) {
-        if (nowNanos - periodStartNanos >= PERIOD.toNanos()) {
-            periodStartNanos = nowNanos;
-            earlierShortestNanos = shortestNanos;
-            shortestNanos = Long.MAX_VALUE;
-        }
-        shortestNanos = Math.min(shortestNanos, nowNanos - sentAtNanos);
-        wasQueued = (nowNanos - sentAtNanos) / QUEUED_FACTOR > Math.min(shortestNanos, earlierShortestNanos);
+        wasQueued = (nowNanos - sentAtNanos) / QUEUED_FACTOR > shortest.record(sentAtNanos, nowNanos);
     }
 
     /** Ends a long wait, or returns the permit if no command needs it any more. Called periodically. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
@@ -12,7 +13,6 @@ import org.uitto.log.Payloads;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ContinueClockCorrection;
 import org.uitto.replicated.internal.state.LeaderTermState;
-import org.uitto.role.internal.RaftInput;
 
 /**
  * Corrects, on the leader, what was scheduled by a clock that was ahead: first the stored timers of entities, then the group's time. In
@@ -25,11 +25,16 @@ final class ClockCorrection<Command, State> {
 
     private final ReplicaContext<Command, ?, State> replica;
     private final LeaderTermState<Command, ?, State> leadership;
+    private final Consumer<Payloads> proposer;
 
     /** The commands that are left; null unless a correction is in progress. */
     private @Nullable Iterator<Optional<Command>> remaining;
 
-    ClockCorrection(ReplicaContext<Command, ?, State> replica, LeaderTermState<Command, ?, State> leadership) {
+    ClockCorrection(
+            ReplicaContext<Command, ?, State> replica,
+            LeaderTermState<Command, ?, State> leadership,
+            Consumer<Payloads> proposer) {
+        this.proposer = proposer;
         this.replica = replica;
         this.leadership = leadership;
     }
@@ -77,13 +82,11 @@ final class ClockCorrection<Command, State> {
                 byte[] time = ByteBuffer.allocate(Long.BYTES)
                         .putLong(replica.setup.clock().getAsLong())
                         .array();
-                replica.raft.tell(new RaftInput.Propose(
-                        leadership.term(),
-                        Payloads.single(
-                                EntryKind.NO_OP,
-                                EntryMetadata.NONE
-                                        .with(EntryMetadata.TIME_SET_BACK, time)
-                                        .toBytes())));
+                proposer.accept(Payloads.single(
+                        EntryKind.NO_OP,
+                        EntryMetadata.NONE
+                                .with(EntryMetadata.TIME_SET_BACK, time)
+                                .toBytes()));
             }
         }
     }

@@ -25,6 +25,7 @@ import org.uitto.replicated.internal.session.LeaderSession;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.LeaderTermState;
 import org.uitto.replicated.internal.state.LeaderTermState.LeadershipSetup;
+import org.uitto.replicated.internal.state.ProposalThrottle;
 import org.uitto.replicated.internal.tracing.CommandTracing;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput;
@@ -50,6 +51,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     private final List<CommandBatch> held = new ArrayList<>();
     private long lastIndexOfEarlierTerms;
     private boolean isTransferring;
+    private boolean isFlushQueued;
 
     /** Whether Raft waits for the notice that the transfer may proceed. */
     private boolean holdsTransfer;
@@ -76,7 +78,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
                 replica.setup.consistencyCheck().group(),
                 replica.setup.self(),
                 CommandTracing.of(replica.actor.getSystem()));
-        this.clockCorrection = new ClockCorrection<>(replica, leadership);
+        this.clockCorrection = new ClockCorrection<>(replica, leadership, this::propose);
     }
 
     /** @param speculative the result of the uncommitted entries */
@@ -156,6 +158,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     @Override
     ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
         return super.ownCases(cases.onMessage(CommandBatch.class, handling(this::onCommands)))
+                .onMessage(ReplicaInput.FlushProposals.class, handling(flush -> onFlushProposals()))
                 .onMessage(GetReadIndex.class, handling(this::onReadIndexRequest))
                 .onMessage(OpenSession.class, request -> !isTransferring, handling(this::onOpenSession))
                 .onMessage(ReplicaInput.Acknowledgement.class, this::onAcknowledgement)
@@ -198,6 +201,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     /** Handles the commands that have waited: in mailboxes, in their sessions, and here. */
     private void resumeCommands() {
         if (holdsCommands()) {
+            proposeIfDue(); // Those that were handled before must not wait.
             return;
         }
         handleQueued();
@@ -256,9 +260,34 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
 
     /** Sends Raft the proposals and the confirmation that the handled commands need, and the proxies their results. */
     private void flush() {
-        leadership.takeProposals().ifPresent(payloads -> replica.raft.tell(new Propose(term, payloads)));
+        proposeIfDue();
         leadership.confirmations().takeRequest().ifPresent(ticket -> replica.raft.tell(new ConfirmReads(term, ticket)));
         replica.replies.send();
+    }
+
+    private void proposeIfDue() {
+        ProposalThrottle.Due due = leadership.proposalsDue();
+        if (due == ProposalThrottle.Due.NOW) {
+            proposeCommands();
+        } else if (due == ProposalThrottle.Due.AFTER_MAILBOX && !isFlushQueued) {
+            isFlushQueued = true;
+            getContext().getSelf().tell(new ReplicaInput.FlushProposals());
+        }
+    }
+
+    private void onFlushProposals() {
+        isFlushQueued = false;
+        proposeCommands();
+    }
+
+    private void proposeCommands() {
+        leadership.takeProposals().ifPresent(payloads -> replica.raft.tell(new Propose(term, payloads)));
+    }
+
+    /** Proposes an entry of the leader itself, after those of the commands that it has handled. */
+    private void propose(Payloads entry) {
+        proposeCommands();
+        replica.raft.tell(new Propose(term, entry));
     }
 
     @Override
@@ -335,6 +364,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
 
     @Override
     public Behavior<ReplicaInput> onTransferBegun(TransferBegun begun) {
+        proposeCommands();
         isTransferring = true;
         holdsTransfer = true;
         releaseTransfer();
@@ -367,7 +397,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     void onCheckMemory() {
         super.onCheckMemory();
         if (!isTransferring && replica.reclaimer.needsEntry()) {
-            replica.raft.tell(new Propose(term, Payloads.single(EntryKind.NO_OP, new byte[0])));
+            propose(Payloads.single(EntryKind.NO_OP, new byte[0]));
         }
     }
 
@@ -379,10 +409,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
 
     @Override
     void onRaftStatus(GroupStatus status) {
-        replica.comparison
-                .onStatus(status)
-                .filter(entry -> !isTransferring)
-                .ifPresent(entry -> replica.raft.tell(new Propose(term, entry)));
+        replica.comparison.onStatus(status).filter(entry -> !isTransferring).ifPresent(this::propose);
         resumeCommands();
         resumeReads();
         replica.handover.onRaftStatus(status);

@@ -72,6 +72,8 @@ final class CommandProposer<Command, Event, State> {
     private final ReadOnlyResult.ReplySerializer replySerializer = this::serializeReadOnlyReply;
 
     /** The entries that the commands of the current batch propose. */
+    private final ProposalThrottle throttle;
+
     private Payloads.Builder proposals = new Payloads.Builder();
 
     CommandProposer(
@@ -88,6 +90,7 @@ final class CommandProposer<Command, Event, State> {
         this.machine = machine;
         this.entities = setup.entities();
         this.setup = setup;
+        this.throttle = new ProposalThrottle(setup.clock());
         this.time = time;
         this.deduplicator = deduplicator;
         this.mailboxes = mailboxes;
@@ -314,8 +317,7 @@ final class CommandProposer<Command, Event, State> {
                                 ? SessionReplyCache.evicted()
                                 : stored);
         CommandEntry written = entries.write(result.origin(), time.millis(), List.of(), reply);
-        addPending(new Proposed<>(
-                result.origin(), entityId, decision, answer, written, entries.propose(written, proposals)));
+        addPending(new Proposed<>(result.origin(), entityId, decision, answer, written, addEntry(written)));
     }
 
     /** Proposes the events of {@code decision}, or rejects the command. Returns false if it has to wait in its session. */
@@ -360,7 +362,7 @@ final class CommandProposer<Command, Event, State> {
                         CommandResult.ANY_ATTEMPT,
                         replyBytes.isEmpty() ? reply : copies.withBytes(reply, replyBytes.get()))
                 : CommandResult.ofCommitted(origin.number(), written.reply().orElse(new byte[0]));
-        addPending(new Proposed<>(origin, entityId, decision, result, written, entries.propose(written, proposals)));
+        addPending(new Proposed<>(origin, entityId, decision, result, written, addEntry(written)));
         return true;
     }
 
@@ -378,11 +380,23 @@ final class CommandProposer<Command, Event, State> {
         }
     }
 
+    /** Adds the entry that was just written to the next proposal, and returns its size. */
+    private int addEntry(CommandEntry written) {
+        int lengthBytes = entries.propose(written, proposals);
+        throttle.onAdded(lengthBytes);
+        return lengthBytes;
+    }
+
+    ProposalThrottle throttle() {
+        return throttle;
+    }
+
     /** Removes and returns the entries proposed since the last call, for Raft to replicate. */
     Optional<Payloads> takeProposals() {
         if (proposals.count() == 0) {
             return Optional.empty();
         }
+        throttle.onProposed();
         Payloads payloads = proposals.build();
         proposals = new Payloads.Builder();
         return Optional.of(payloads);

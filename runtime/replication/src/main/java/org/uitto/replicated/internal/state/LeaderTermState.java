@@ -413,6 +413,11 @@ public final class LeaderTermState<Command, Event, State> {
         effects.respond(origin, new Failed(origin.number(), origin.header().attempt(), failure, message));
     }
 
+    /** Returns when {@link #takeProposals} should be called. */
+    public ProposalThrottle.Due proposalsDue() {
+        return proposer.throttle().due();
+    }
+
     /** Removes and returns the entries proposed since the last call, for Raft to replicate. */
     public Optional<Payloads> takeProposals() {
         return proposer.takeProposals();
@@ -421,6 +426,7 @@ public final class LeaderTermState<Command, Event, State> {
     /** Marks the oldest uncommitted command of this term as committed, and returns it. */
     Proposed<Event, State> committed() {
         Proposed<Event, State> proposed = waiting.committed();
+        proposer.throttle().onCommitted();
         if (!proposed.isAnswered) {
             proposed.origin.handling().committed(setup.appliedIndex().getAsLong());
         }

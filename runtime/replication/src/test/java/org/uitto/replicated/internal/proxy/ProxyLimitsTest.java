@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.uitto.replicated.internal.protocol.ShortestRoundTrip;
 
 /** Tests the limits that proxies share, in virtual time. */
 class ProxyLimitsTest {
@@ -107,7 +108,7 @@ class ProxyLimitsTest {
         saturate();
 
         for (int period = 0; period < 2; period++) {
-            nowNanos += BatchThrottle.PERIOD.toNanos();
+            nowNanos += ShortestRoundTrip.PERIOD.toNanos();
             groups.forEach(group -> group.commit(10, false));
         }
 

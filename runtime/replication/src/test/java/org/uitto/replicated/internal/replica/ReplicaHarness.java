@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -82,6 +83,7 @@ public final class ReplicaHarness implements AutoCloseable {
         return Behaviors.same();
     }));
     final List<String> signals = new CopyOnWriteArrayList<>();
+    final AtomicLong elapsedMillis = new AtomicLong();
     final ValueCodec codec = new ValueCodec(kit.system());
     public final ActorRef<ReplicaInput> replica;
     public final ActorRef<StateMachineNotification> notices;
@@ -128,7 +130,7 @@ public final class ReplicaHarness implements AutoCloseable {
                     });
                 },
                 Props.empty(),
-                () -> TIME_MILLIS,
+                () -> TIME_MILLIS + elapsedMillis.get(),
                 comparing,
                 new EventRetention(false, Optional.empty(), "", Optional.empty()),
                 Stores.get(kit.system()),

@@ -1,6 +1,7 @@
 package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
@@ -12,9 +13,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.uitto.kryo.internal.ScalaClasses;
+import org.uitto.kryo.internal.schema.ClassFacts;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ConstantNames;
+import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
  * Serializes an enum constant by name. Kryo's default is the ordinal, which silently changes its meaning when a
@@ -29,6 +33,12 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
     private final SchemaCollector.Handle handle;
     private final ReadContext context;
     private final ReadPlanCache plans;
+    private final ClassFacts facts;
+
+    /** The error for each constant that has reused a name and has lost the annotation for that, according to {@link #latestFacts}. */
+    private final Map<String, String> ambiguous = new HashMap<>();
+
+    private List<String> latestFacts = List.of();
 
     /** The constants of data without a schema, by their present and former names. */
     private final Map<String, E> byName = new HashMap<>();
@@ -37,11 +47,13 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
     private final Map<String, E> resolved = new HashMap<>();
 
     private @Nullable SchemaFieldMapping latestPlan;
+    private boolean hasWarned;
 
     EnumByNameSerializer(Class<E> type, UittoKryo kryo) {
         this.type = type;
         this.id = kryo.schemas().idOf(type);
         this.names = namesOf(type);
+        this.facts = kryo.schemas().versions().facts();
         this.collector = kryo.collector();
         this.context = kryo.readContext();
         ClassSchema schema = kryo.schemas().local(type, ClassSchema.Form.CONSTANT, List.of());
@@ -50,6 +62,8 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
         names.formerNames().forEach((name, formerNames) -> {
             E constant = Enum.valueOf(type, name);
             byName.put(name, constant);
+            names.successorsOf(name)
+                    .forEach(renamed -> facts.add(ClassFacts.Kind.REUSED_CONSTANT, id + " " + name + " " + renamed));
             formerNames.forEach(former -> byName.putIfAbsent(former, constant));
         });
     }
@@ -96,6 +110,7 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
 
     @Override
     public void write(Kryo kryo, Output output, E constant) {
+        requireUnambiguous(constant.name());
         collector.collect(handle);
         output.writeString(constant.name());
     }
@@ -108,9 +123,10 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
             resolved.clear();
         }
         String name = String.valueOf(input.readString());
+        requireUnambiguous(name);
         E constant = (plan == null ? byName : resolved).get(name);
         if (constant == null) {
-            ConstantNames writer = plan == null ? names : ConstantNames.in(plan.written());
+            ConstantNames writer = plan == null ? names : namesOfWriter(plan.written(), name);
             constant = Enum.valueOf(
                     type,
                     names.resolve(name, writer)
@@ -122,5 +138,50 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
             context.reportOtherVersion(type);
         }
         return constant;
+    }
+
+    /** Releases before 0.6 preferred a present name to a former one, and their data does not show whether a name was reused. */
+    private ConstantNames namesOfWriter(ClassSchema written, String name) {
+        ConstantNames writer = ConstantNames.in(written);
+        if (id < RegisteredType.FIRST_USER_ID
+                || !writer.formerNames().isEmpty()
+                || written.removed().contains(ConstantNames.MARKER)
+                || !names.formerNames().containsKey(name)) {
+            return writer;
+        } else if (names.successorsOf(name).isEmpty()) {
+            facts.addForStoredData(ClassFacts.Kind.UNIQUE_CONSTANT, id + " " + name);
+            return writer;
+        } else if (facts.has(ClassFacts.Kind.UNIQUE_CONSTANT, id + " " + name)) {
+            throw new KryoException(
+                    "The constant " + name + " of " + type.getName()
+                            + " was stored before Uitto 0.6, so its name cannot be reused. Give the new constant another name.");
+        } else if (!hasWarned) {
+            hasWarned = true;
+            LoggerFactory.getLogger(EnumByNameSerializer.class)
+                    .warn(
+                            "The constant {} of {} was stored before Uitto 0.6. As in those releases, it is read under that name, and not as {}; see docs/operate/upgrade.md.",
+                            name,
+                            type.getName(),
+                            names.successorsOf(name));
+        }
+        return names;
+    }
+
+    /** Without the annotation, new values would look like those from before the rename, so they are not written either. */
+    private void requireUnambiguous(String name) {
+        List<String> known = facts.known();
+        if (known != latestFacts) {
+            latestFacts = known;
+            for (String fact : facts.find(ClassFacts.Kind.REUSED_CONSTANT, id + " ")) {
+                String[] words = fact.split(" ", 2);
+                ConstantNames earlier = new ConstantNames(Map.of(words[1], List.of(words[0])));
+                if (names.lostRename(words[0], earlier).isPresent()) {
+                    ambiguous.put(words[0], describeUnknown(type, words[0], earlier));
+                }
+            }
+        }
+        if (!ambiguous.isEmpty() && ambiguous.containsKey(name)) {
+            throw new KryoException(ambiguous.get(name));
+        }
     }
 }

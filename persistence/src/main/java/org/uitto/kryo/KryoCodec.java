@@ -4,7 +4,6 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Output;
 import com.typesafe.config.Config;
 import java.lang.reflect.Type;
-import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -52,7 +51,7 @@ public final class KryoCodec implements Extension {
     private final KryoContextPool pool;
     private final int retainedBytes;
     private final MessageSchemaPolicy schemaPolicy;
-    private final SerializationPurpose purpose;
+    private final KryoWriter writer;
     private final SchemaRegistry schemas;
     private final SerializerBindings bindings;
     private final Set<Omission> loggedOmissions = ConcurrentHashMap.newKeySet();
@@ -72,12 +71,12 @@ public final class KryoCodec implements Extension {
                         && factory.library().form().isHashed());
 
         this.schemaPolicy = new MessageSchemaPolicy(config);
-        this.purpose = new SerializationPurpose(system);
         this.schemas = new SchemaRegistry(table, type -> hasDefaultSerializer(type, classLoader));
         this.bindings = new SerializerBindings(system, table, schemas.versions());
         this.hints = new RegistrationHints(table, names, type -> hasDefaultSerializer(type, classLoader));
         this.failures = new KryoFailures(limits, hints, table);
         this.reader = new KryoReader(this, failures);
+        this.writer = new KryoWriter(this, failures, schemaPolicy, new SerializationPurpose(system));
         int contexts = Integer.highestOneBit(Runtime.getRuntime().availableProcessors() * CONTEXTS_PER_CORE) * 2;
         this.pool = new KryoContextPool(
                 contexts,
@@ -237,6 +236,10 @@ public final class KryoCodec implements Extension {
         return failures;
     }
 
+    KryoWriter writer() {
+        return writer;
+    }
+
     KryoReader reader() {
         return reader;
     }
@@ -247,45 +250,7 @@ public final class KryoCodec implements Extension {
 
     /** Serializes an object to a new array, without schemas. */
     public byte[] toBytes(Object object) throws KryoSerializationException {
-        RegisteredType type = registered(object);
-        KryoContext context = pool.borrow();
-        try {
-            context.write(type, object);
-            return context.output.toBytes();
-        } catch (Throwable e) {
-            throw failures.unwritable(type, ApplicationExceptionPolicy.contain(e));
-        } finally {
-            release(context);
-        }
-    }
-
-    /**
-     * Serializes an object to a new array, followed by the schemas of its classes, unless it is part of a message to a
-     * node that may not support them.
-     */
-    byte[] toBytesWithSchemas(Object object) throws KryoSerializationException {
-        RegisteredType type = registered(object);
-        KryoContext context = pool.borrow();
-        try {
-            context.write(type, object);
-            ClassShapes schemas = context.exactSchemas();
-            // Tested last, because detecting a remote message is slow.
-            if (!schemas.isEmpty() && (schemaPolicy.includesSchemas() || !purpose.isRemoteMessage())) {
-                ValueWithSchema.appendSchemas(context.output, schemas);
-            }
-            return context.output.toBytes();
-        } catch (Throwable e) {
-            throw failures.unwritable(type, ApplicationExceptionPolicy.contain(e));
-        } finally {
-            release(context);
-        }
-    }
-
-    private static void appendSchemas(KryoContext context) {
-        ClassShapes schemas = context.exactSchemas();
-        if (!schemas.isEmpty()) {
-            ValueWithSchema.appendSchemas(context.output, schemas);
-        }
+        return writer.toBytes(object);
     }
 
     /**
@@ -293,15 +258,7 @@ public final class KryoCodec implements Extension {
      * bytes.
      */
     public void write(Object object, Output output) throws KryoSerializationException {
-        RegisteredType type = registered(object);
-        KryoContext context = pool.borrow();
-        try {
-            context.write(type, object, output);
-        } catch (Throwable e) {
-            throw failures.unwritable(type, ApplicationExceptionPolicy.contain(e));
-        } finally {
-            release(context);
-        }
+        writer.write(object, output);
     }
 
     /**
@@ -310,26 +267,7 @@ public final class KryoCodec implements Extension {
      * @throws java.nio.BufferOverflowException if it does not fit; the position is then unchanged
      */
     public void write(Object object, ByteBuffer buffer) throws KryoSerializationException {
-        RegisteredType type = registered(object);
-        KryoContext context = pool.borrow();
-        try {
-            try {
-                context.limit(buffer.remaining());
-                context.write(type, object);
-                if (schemaPolicy.includesSchemas()) {
-                    appendSchemas(context);
-                }
-            } catch (Throwable thrown) {
-                Throwable e = ApplicationExceptionPolicy.contain(thrown);
-                if (KryoFailures.isOverflow(e) && buffer.remaining() < limits.maxMessageBytes()) {
-                    throw new BufferOverflowException();
-                }
-                throw failures.unwritable(type, e);
-            }
-            buffer.put(context.output.getBuffer(), 0, context.output.position());
-        } finally {
-            release(context);
-        }
+        writer.write(object, buffer);
     }
 
     KryoContext borrow() {
@@ -339,32 +277,6 @@ public final class KryoCodec implements Extension {
     void release(KryoContext context) {
         context.release(retainedBytes);
         pool.release(context);
-    }
-
-    /**
-     * Writes the length of an object (4 bytes) and its bytes, or nothing on failure.
-     *
-     * @param context borrowed and released by the caller
-     * @param limit the maximum size of the object
-     * @return the schemas that a reader needs
-     */
-    ClassShapes appendWithLength(
-            KryoContext context, RegisteredType type, Object object, Output target, SizeLimit limit)
-            throws KryoSerializationException {
-        try {
-            context.limit(limit.maxBytes());
-            context.write(type, object);
-            if (context.output.position() > limit.maxBytes()) {
-                throw failures.tooLarge(type, limit, null);
-            }
-            target.writeInt(context.output.position());
-            target.writeBytes(context.output.getBuffer(), 0, context.output.position());
-            return context.schemas();
-        } catch (KryoSerializationException tooLarge) {
-            throw tooLarge;
-        } catch (Throwable e) {
-            throw failures.unwritable(type, limit, ApplicationExceptionPolicy.contain(e));
-        }
     }
 
     /**
@@ -383,20 +295,7 @@ public final class KryoCodec implements Extension {
 
     /** Serializes a {@linkplain SerializerBindings payload} to a form that can replace it within a larger object. */
     public RestingValue rest(Object value) throws KryoSerializationException {
-        RegisteredType type = bindings.delegateFor(value) == null ? registered(value) : null;
-        KryoContext context = pool.borrow();
-        try {
-            return RestingValue.of(context.kryo, value, context.output);
-        } catch (Throwable e) {
-            throw failures.unwritable(type == null ? delegated(value) : type, ApplicationExceptionPolicy.contain(e));
-        } finally {
-            release(context);
-        }
-    }
-
-    /** Returns a registration that names the class of a delegated payload in an error. */
-    private static RegisteredType delegated(Object value) {
-        return new RegisteredType(value.getClass(), DelegatingSerializer.ID, kryo -> new DelegatingSerializer(), "");
+        return writer.rest(value);
     }
 
     /** Deserializes the result of {@link #rest}. */

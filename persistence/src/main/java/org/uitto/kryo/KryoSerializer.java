@@ -8,6 +8,7 @@ import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
+import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
@@ -65,7 +66,10 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
 
     /** Returns whether this node's classes know a field or class that was skipped earlier, on this node or another. */
     public boolean hasPlaceFor(Omission omission) {
-        return codec.schemas().knows(omission);
+        return codec.bindings()
+                .presenceOf(omission)
+                .map(JacksonVersionCheck.Presence.PRESENT::equals)
+                .orElseGet(() -> codec.schemas().knows(omission));
     }
 
     @Override
@@ -84,7 +88,7 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
     @Override
     public byte[] toBinary(Object object) {
         try {
-            return codec.toBytesWithSchemas(object);
+            return codec.writer().toBytesWithSchemas(object);
         } catch (KryoSerializationException e) {
             throw KryoSerializer.<RuntimeException>unchecked(e);
         }
@@ -123,7 +127,7 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
         output.writeString(type.manifest());
         KryoContext context = batch.acquire();
         try {
-            return codec.appendWithLength(context, type, object, output, limit);
+            return codec.writer().appendWithLength(context, type, object, output, limit);
         } finally {
             batch.release(context);
         }

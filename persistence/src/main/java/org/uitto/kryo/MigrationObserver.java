@@ -74,6 +74,7 @@ final class MigrationObserver {
         Record record = constructor.apply(values);
         if (isCompared && before != checksumOf(values)) {
             kryo.readContext().reportOtherVersion(type);
+            addInputs(values, written);
         }
         check(record, values, written, dropped);
         return record;
@@ -99,12 +100,37 @@ final class MigrationObserver {
         for (int i = 0; i < earlier.size() && kryo.readContext().versionListener() != null; i++) {
             requireMigration(earlier.get(i), values, dropped);
         }
+        if (!dropped.isEmpty()) {
+            requireInputs(written, dropped);
+        }
         if (ClassVersions.mayMigrate(type)) {
             for (int i = 0; i < fields.length; i++) {
                 if (!hasValue(record, i, values[i])) {
                     kryo.readContext().reportOtherVersion(type);
                     recordChange(record, values, written, i);
                 }
+            }
+        }
+    }
+
+    /** The constructor has changed a stored value, so a later release cannot tell which data needs that, unless it has another version. */
+    private void addInputs(Object[] values, ClassSchema written) {
+        if (written.version() == own.version()) {
+            withValues(values).stream()
+                    .forEach(i -> versions.addMigrationInput(Reading.keyOf(written), fields[i].name()));
+        }
+    }
+
+    private void requireInputs(ClassSchema written, List<FieldSchema> dropped) {
+        VersionListener<Omission> listener = kryo.readContext().versionListener();
+        for (FieldSchema field : dropped) {
+            if (listener != null
+                    && listener.mayBeUnconverted()
+                    && own.removed().contains(field.name())
+                    && versions.isMigrationInput(Reading.keyOf(written), field.name())
+                    && !kryo.schemas().isRemovedWithoutMigration(own.id(), field.name())) {
+                throw new KryoException("In an earlier release, the constructor of " + type.getName()
+                        + " has changed such data. " + ClassVersions.remedy(field.name()));
             }
         }
     }
@@ -141,6 +167,8 @@ final class MigrationObserver {
                     .mapToObj(i -> fields[i].name())
                     .collect(Collectors.toSet());
             versions.add(new Reading(written, own, inputs, Set.of(fields[output].name()), oldSchemas));
+        } else {
+            addInputs(values, written);
         }
     }
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.objenesis.ObjenesisStd;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.internal.CollectionContents;
+import org.uitto.kryo.internal.ConstantInitializers;
 import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
@@ -148,7 +149,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
                 read[target] = true;
             }
             for (int i = 0; i < fields.length; i++) {
-                if (!read[i]) {
+                if (!read[i] && !hasConstantInitializer(fields[i].getField(), object)) {
                     setDefault(fields[i].getField(), object);
                 }
             }
@@ -185,6 +186,10 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
         }
     }
 
+    private static boolean hasConstantInitializer(Field field, Object object) throws IllegalAccessException {
+        return field.get(object) != null && ConstantInitializers.isConstant(object.getClass(), field);
+    }
+
     /** Replaces what a constructor has assigned, which may differ with each call, unless that is an empty collection or optional value. */
     private void setDefault(Field field, Object object) throws IllegalAccessException {
         Object assigned = field.get(object);
@@ -195,7 +200,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
                 LoggerFactory.getLogger(NamedFieldSerializer.class)
                         .warn(
                                 "Older data lacks the field {} of {}, which is therefore read as {}."
-                                        + " Uitto 0.5 kept the result of its initializer; see docs/operate/upgrade.md if you rely on that.",
+                                        + " Its initializer may give each replica another result. Uitto 0.5 kept that; see docs/operate/upgrade.md if you rely on that.",
                                 field.getName(),
                                 field.getDeclaringClass().getName(),
                                 field.get(object));

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.ConstantNames;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -147,6 +148,14 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
                 hasRemovedFields = true;
             }
             names.addAll(versionMarkersOf(type));
+            if (type.isEnum()
+                    && id >= RegisteredType.FIRST_USER_ID
+                    && EnumByNameSerializer.namesOf(type)
+                            .renamed()
+                            .formerNames()
+                            .isEmpty()) {
+                names.add(ConstantNames.MARKER);
+            }
             if (registered.isNamed()) {
                 names.add(registered.nameCheck());
             }

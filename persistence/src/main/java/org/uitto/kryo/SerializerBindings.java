@@ -3,12 +3,14 @@ package org.uitto.kryo;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
 import java.io.NotSerializableException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -23,9 +25,11 @@ import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.kryo.internal.jackson.JacksonCache;
+import org.uitto.kryo.internal.jackson.JacksonMapper;
 import org.uitto.kryo.internal.jackson.JacksonMigrations;
 import org.uitto.kryo.internal.jackson.JacksonMigrations.Format;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
+import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -48,6 +52,7 @@ public final class SerializerBindings {
 
     private final JacksonCache jackson = new JacksonCache();
     private final JacksonMigrations migrations;
+    private final JacksonVersionCheck versionCheck;
 
     /** The settings in {@link #describeSetup}, rendered on first use. */
     private volatile @Nullable String settings;
@@ -60,7 +65,8 @@ public final class SerializerBindings {
         this.system = system;
         this.table = table;
 
-        this.migrations = new JacksonMigrations(system, versions);
+        this.versionCheck = new JacksonVersionCheck(versions);
+        this.migrations = new JacksonMigrations(system, versions, versionCheck);
         this.prefersBindings = system.settings().config().getBoolean("uitto.kryo.prefer-bindings");
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
     }
@@ -73,6 +79,10 @@ public final class SerializerBindings {
     /** Returns whether {@code uitto.kryo.skip-round-trip-check} lists this name. */
     public boolean isUnchecked(String name) {
         return unchecked.contains(name);
+    }
+
+    Set<String> unchecked() {
+        return unchecked;
     }
 
     /** Returns the serializer to which a payload is delegated; null if Kryo writes it, or nothing does. */
@@ -123,6 +133,7 @@ public final class SerializerBindings {
 
     /** Calls a serializer other than Uitto's. One that writes actor references, such as Jackson's, needs this node's address. */
     public byte[] toBinary(Serializer serializer, Object value) {
+        versionCheck.add(serializer, value);
         return Serialization$.MODULE$.withTransportInformation(system, () -> serializer.toBinary(value));
     }
 
@@ -153,7 +164,7 @@ public final class SerializerBindings {
      * Compares the version of {@code value}, a result of {@link #fromBinary}, with the one that this node writes.
      *
      * @param listener is notified if this node would write it with another serializer or manifest
-     * @throws UnreadableBytesException if an earlier release has migrated such bytes, and this one lacks that migration
+     * @throws UnreadableBytesException if the class misreads such bytes, or lacks the migration that an earlier release had for them
      */
     public void compareVersion(
             Object value, int serializerId, String manifest, byte[] bytes, @Nullable VersionListener<Omission> listener)
@@ -165,19 +176,61 @@ public final class SerializerBindings {
         if (serializer == null) {
             return;
         }
+        Format stored = new Format(serialization().serializerByIdentity().apply(serializerId), manifest);
+        Function<Object, byte[]> writer = written -> toBinary(serializer, written);
+        Optional<String> refusal = listener == null
+                ? Optional.empty()
+                : versionCheck.check(
+                        value,
+                        bytes,
+                        stored,
+                        serializer,
+                        writer,
+                        listener.mayBeUnconverted(),
+                        skipped -> listener.accept(omissionOf(skipped)));
+        if (refusal.isPresent()) {
+            throw new UnreadableBytesException(refusal.get(), null);
+        }
         Optional<String> unmigrated = migrations.compare(
-                value,
-                bytes,
-                new Format(serialization().serializerByIdentity().apply(serializerId), manifest),
-                new Format(serializer, manifestOf(serializer, value)),
-                written -> toBinary(serializer, written),
-                listener);
+                value, bytes, stored, new Format(serializer, manifestOf(serializer, value)), writer, listener);
         if (unmigrated.isPresent()) {
             throw new UnreadableBytesException(
                     "An earlier release has migrated \"" + manifest + "\", but this one would not migrate its property "
                             + unmigrated.get()
                             + ". Restore its JacksonMigration in pekko.serialization.jackson.migrations; see docs/guide/schema-evolution.md",
                     null);
+        }
+    }
+
+    JacksonVersionCheck versionCheck() {
+        return versionCheck;
+    }
+
+    /** Returns the Jackson properties that earlier releases had in a class, and that this one does not write. */
+    public List<Omission> droppedProperties(Class<?> type) {
+        return versionCheck.droppedFrom(type).stream()
+                .distinct()
+                .map(SerializerBindings::omissionOf)
+                .toList();
+    }
+
+    private static Omission omissionOf(JacksonVersionCheck.Skipped skipped) {
+        return new Omission(DelegatingSerializer.ID, skipped.key(), skipped.text());
+    }
+
+    /** Returns whether this node's classes have a Jackson property that was skipped; empty for any other omission. */
+    public Optional<JacksonVersionCheck.Presence> presenceOf(Omission omission) {
+        if (omission.classId() != DelegatingSerializer.ID || omission.part().isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            Class<?> type =
+                    system.dynamicAccess().classLoader().loadClass(JacksonVersionCheck.classNameIn(omission.part()));
+            return Optional.ofNullable(boundTo(type))
+                    .flatMap(JacksonMapper::of)
+                    .map(mapper -> JacksonVersionCheck.presenceOf(omission.part(), type, mapper));
+        } catch (ClassNotFoundException e) {
+            return Optional.of(JacksonVersionCheck.Presence.UNKNOWN);
         }
     }
 

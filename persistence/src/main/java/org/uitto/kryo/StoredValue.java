@@ -78,7 +78,7 @@ public final class StoredValue {
             RestingValue value = RestingValue.read(kryo, input);
             if (writtenAs.isEmpty()) {
                 new StoredValue(guarded.captured(), writtenAs).reportHiddenChange(of(value), own);
-            } else if (mayModifyArguments(value.shapes(), own) && writtenAs.holds(value.shapes())) {
+            } else if (mayModifyArguments(value.shapes(), own.schemas()) && writtenAs.holds(value.shapes())) {
                 new StoredValue(guarded.captured(), writtenAs).reportOtherContent(of(value), own);
             }
             return value;
@@ -165,6 +165,9 @@ public final class StoredValue {
         if (equals(of(current)) && shapes.equals(current.shapes())) {
             return null;
         }
+        if (!codec.versions().isDescribed(shapes.all()) || mayModifyArguments(shapes, codec.schemas())) {
+            otherVersions(codec); // Records an undeclared migration.
+        }
         Change hidden = differences.classNames().isEmpty() && !codec.versions().isDescribed(shapes.all())
                 ? changeTo(of(current), codec)
                 : Change.NONE;
@@ -191,11 +194,9 @@ public final class StoredValue {
         }
     }
 
-    private static boolean mayModifyArguments(ClassShapes schemas, UittoKryo kryo) {
+    private static boolean mayModifyArguments(ClassShapes schemas, SchemaRegistry registry) {
         for (ClassSchema schema : schemas.all()) {
-            Class<?> type = schema.id() < RegisteredType.FIRST_USER_ID
-                    ? null
-                    : kryo.schemas().classOf(schema.id());
+            Class<?> type = schema.id() < RegisteredType.FIRST_USER_ID ? null : registry.classOf(schema.id());
             if (type != null && type.isRecord() && !RecordAnalysis.onlyStoresComponents(type)) {
                 return true;
             }
@@ -228,7 +229,11 @@ public final class StoredValue {
         Optional<JacksonProperties> before = DelegatingSerializer.propertiesOf(bytes, codec.bindings());
         Optional<JacksonProperties> after = DelegatingSerializer.propertiesOf(current.bytes, codec.bindings());
         boolean isJackson = before.isPresent() && after.isPresent();
-        if (isJackson ? !before.get().areContainedIn(after.get()) : current.bytes.length < bytes.length) {
+        if (isJackson
+                ? before.get()
+                        .hasValuesUnknownTo(
+                                after.get(), codec.bindings().versionCheck().formerNamesIn(className(codec)))
+                : current.bytes.length < bytes.length) {
             return Change.LOSS;
         }
         return (isJackson ? before.equals(after) : current.bytes.length == bytes.length)

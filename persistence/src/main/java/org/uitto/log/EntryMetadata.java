@@ -57,7 +57,7 @@ public final class EntryMetadata {
     /** In a snapshot, from protocol version 3: the erased entities. */
     public static final int ERASURES = 24;
 
-    /** In a snapshot: the versions of the application's classes that have read older data. */
+    /** In a snapshot: the versions of the application's classes that have read older data, and facts about them. In the log, from protocol version 6: new facts. */
     public static final int CLASS_VERSIONS = 25;
 
     /** In a snapshot of the disk store: how far its records have been rewritten with the current classes. */

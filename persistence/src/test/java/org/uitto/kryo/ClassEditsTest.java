@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -184,7 +189,7 @@ final class ClassEditsTest {
     }
 
     @Test
-    void anAddedFieldKeepsOnlyAnEmptyCollectionOfItsInitializer() throws Exception {
+    void anAddedFieldKeepsNoResultOfAnInitializerThatMayVary() throws Exception {
         Initialized read = (Initialized) read(new Price(5), Initialized.class);
 
         assertEquals(
@@ -339,5 +344,54 @@ final class ClassEditsTest {
                     reader == Unannotated.class ? Optional.of(true) : Optional.empty(),
                     versions.missingMigration(id -> oldest).map(text -> text.contains("Keep net with @Formerly")));
         }
+    }
+
+    static class Stamped {
+        long second = Instant.now().getEpochSecond();
+    }
+
+    static final class Limited extends Stamped {
+        static final Duration GRACE = Duration.ofDays(3);
+        static final List<String> ROLES = List.of("guest");
+        static final long STARTED = System.currentTimeMillis();
+
+        long price;
+        int limit = 100;
+        String day = LocalDate.now(ZoneOffset.UTC).toString();
+        Duration grace = GRACE;
+        long started = STARTED;
+        Phase phase = Phase.OPEN;
+        long deadline = second + limit;
+        List<String> roles = new ArrayList<>(ROLES);
+        Price fee = new Price(2L * limit);
+        BigDecimal credit = BigDecimal.TEN;
+    }
+
+    @Test
+    void anAddedFieldKeepsAConstantInitializer() throws Exception {
+        Limited read = (Limited) read(new Price(5), Limited.class);
+
+        assertEquals(
+                List.of(100, Limited.GRACE, Phase.OPEN, Limited.ROLES, new Price(200), BigDecimal.TEN),
+                Arrays.asList(read.limit, read.grace, read.phase, read.roles, read.fee, read.credit));
+        assertEquals(
+                Arrays.asList(0L, null, 0L, 0L), Arrays.asList(read.second, read.day, read.started, read.deadline));
+    }
+
+    @SuppressWarnings("serial")
+    static final class Page extends ArrayList<String> {
+        int limit = 10;
+    }
+
+    @Test
+    void aCollectionIsNotWrittenWithAFieldThatWouldBeLost() throws Exception {
+        Page page = new Page();
+        page.add("a");
+        assertEquals(page, read(page, Page.class));
+
+        page.limit = 0;
+
+        String error = "" + assertThrows(KryoSerializationException.class, () -> read(page, Page.class));
+        assertTrue(error.contains("limit") && error.contains("only its elements"), error);
     }
 }

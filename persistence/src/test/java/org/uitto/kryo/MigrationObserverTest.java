@@ -4,15 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.esotericsoftware.kryo.io.Input;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.VersionDifferences;
 
 /** Reads stored values with the releases before, during and after a migration. */
@@ -165,6 +168,66 @@ final class MigrationObserverTest {
                 List.of(),
                 StoredValue.of(codec.rest(new Copying(List.of("a"), new Counter(1))))
                         .otherVersions(codec));
+    }
+
+    record Euros(int euros) {}
+
+    record Validating(int euros, long cents) {
+        Validating {
+            Objects.checkIndex(euros, 1_000);
+        }
+    }
+
+    @Test
+    void aConstructorThatOnlyValidatesHasLostItsMigration() throws Exception {
+        StoredValue old = StoredValue.of(release(Euros.class).rest(new Euros(5)));
+        KryoCodec second = release(Filling.class);
+        read(old, second);
+
+        assertRefused(old, after(second, Validating.class), "Restore the field euros");
+    }
+
+    enum Plain {
+        OPEN
+    }
+
+    enum Reusing {
+        OPEN,
+        @Formerly("OPEN")
+        ACTIVE
+    }
+
+    enum Unannotated {
+        OPEN,
+        ACTIVE
+    }
+
+    @Test
+    void aConstantWhoseNameWasReusedKeepsItsFormerName() throws Exception {
+        StoredValue old = StoredValue.of(release(Plain.class).rest(Plain.OPEN));
+        KryoCodec second = release(Reusing.class);
+        assertEquals(Reusing.ACTIVE, read(old, second));
+
+        KryoCodec third = after(second, Unannotated.class);
+
+        assertRefused(old, third, "Keep @Formerly(\"OPEN\") on ACTIVE");
+        assertThrows(KryoSerializationException.class, () -> third.rest(Unannotated.OPEN));
+        assertEquals(Plain.OPEN, read(old, after(second, Plain.class)));
+    }
+
+    @Test
+    void aConstantOfTheFifthReleaseKeepsItsMeaning() throws Exception {
+        KryoCodec plain = release(Plain.class);
+        RestingValue value = plain.rest(Plain.OPEN);
+        byte[] bytes = new byte[value.lengthBytes()];
+        value.copyTo(bytes, 0);
+        StoredValue old = StoredValue.ofRemaining(
+                new Input(bytes),
+                ClassShapes.of(List.of(new ClassSchema(2000, ClassSchema.Form.CONSTANT, List.of(), List.of()))));
+
+        assertEquals(Reusing.OPEN, read(old, release(Reusing.class)));
+        assertEquals(Plain.OPEN, read(old, plain));
+        assertRefused(old, after(plain, Reusing.class), "Give the new constant another name");
     }
 
     private static Object read(StoredValue value, KryoCodec codec) throws KryoSerializationException {

@@ -324,4 +324,23 @@ public final class ClassModel {
         }
         return false;
     }
+
+    /** Returns the direct and indirect subtypes of an application's class. */
+    public static List<Class<?>> subtypesOf(Class<?> type) {
+        if (type.isSealed()) {
+            return Stream.of(type.getPermittedSubclasses())
+                    .flatMap(permitted -> Stream.concat(Stream.of(permitted), subtypesOf(permitted).stream()))
+                    .toList();
+        }
+        return Modifier.isFinal(type.getModifiers())
+                ? List.of()
+                : ClassPathIndex.subtypesOf(type, type.getClassLoader());
+    }
+
+    /** Returns whether values can have exactly this class, under a name that does not change by chance. */
+    public static boolean isConcrete(Class<?> type) {
+        return !type.isAnonymousClass()
+                && !type.isLocalClass()
+                && (type.isEnum() || ScalaClasses.hasConstants(type) || !Modifier.isAbstract(type.getModifiers()));
+    }
 }

@@ -106,6 +106,9 @@ public final class RoundTripCandidateFinder {
         /** Whether the class, or that of the flat items which a scan skips, is watched. */
         boolean isWatched;
 
+        /** Whether only its elements are serialized although it has fields, so that each of its objects needs a check. */
+        final boolean losesFields;
+
         int remainingChecks = CHECKS_PER_CLASS;
 
         private boolean areItemsChecked;
@@ -120,6 +123,7 @@ public final class RoundTripCandidateFinder {
             this.parts = parts;
             this.isFlat = isFlat;
             this.hasFlatItems = hasFlatItems;
+            this.losesFields = fields.length > 0 && RoundTripComparisonRules.hasFieldsBesideElements(type);
         }
 
         /** Returns whether the class is checked, and no item of it can be new. */
@@ -192,6 +196,9 @@ public final class RoundTripCandidateFinder {
         int pendingBefore = pending.size();
         for (FieldSite field : entry.fields) {
             visitField(field, value, depth + 1);
+        }
+        if (entry.losesFields) {
+            add(entry, holder);
         }
         boolean isEmpty = entry.parts.length > 0 && !visitContents(entry, value, depth + 1);
         // A container is checked again with a new class of keys. An empty one is checked only at first.

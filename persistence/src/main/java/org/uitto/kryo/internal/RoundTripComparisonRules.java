@@ -38,6 +38,21 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
 
     private static final Set<Class<?>> ZONED_TYPES = Set.of(ZonedDateTime.class, OffsetDateTime.class);
 
+    /** Returns whether an application's collection has fields other than those that may hold its elements. */
+    public static boolean hasFieldsBesideElements(Class<?> type) {
+        return ClassModel.isCollection(type)
+                && !ClassPathIndex.isLibraryClass(type)
+                && !type.isRecord()
+                && ClassModel.of(type).serializedFields().stream()
+                        .anyMatch(field -> ValueDiff.extendsJdkContainer(type) || isProperty(field));
+    }
+
+    private static boolean isProperty(FieldModel field) {
+        return RoundTripCandidateFinder.isScalar(field.type())
+                && field.isSerialized()
+                && (!field.type().isPrimitive() || accessorOf(field) != null);
+    }
+
     /** Returns where {@code copy} differs from {@code original}, why, and the remedy; empty if it can replace it. */
     public Optional<String> loss(Object original, Object copy) {
         return ValueDiff.find(original, copy, this).map(difference -> explain(original, difference));
@@ -191,10 +206,7 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
             return null;
         }
         for (FieldModel field : ClassModel.of(type).fields()) {
-            boolean isProperty = RoundTripCandidateFinder.isScalar(field.type())
-                    && field.isSerialized()
-                    && (!field.type().isPrimitive() || accessorOf(field) != null);
-            if (isProperty
+            if (isProperty(field)
                     && !Objects.equals(field.read(before), field.read(after))
                     && compares(field, before, after)
                     && !isRecovered(field, before, after)) {

@@ -112,6 +112,30 @@ public final class ValueBuilder {
         };
     }
 
+    /**
+     * Returns an {@linkplain Kind#OPAQUE opaque} collection like {@code value}; empty if its class cannot be cloned or filled.
+     *
+     * @param ofFields the values of all its fields, or none if they only hold its elements
+     */
+    public Optional<Object> newOtherCollection(Object value, @Nullable Object[] parts, @Nullable Object[] ofFields) {
+        try {
+            Object copy;
+            try {
+                Constructor<?> constructor = value.getClass().getDeclaredConstructor();
+                constructor.setAccessible(true);
+                copy = constructor.newInstance();
+            } catch (NoSuchMethodException e) {
+                copy = ClassModel.jdkBase(value.getClass()).getMethod("clone").invoke(value);
+            }
+            refill(copy, parts);
+            return Objects.equals(CollectionContents.comparatorOf(copy), CollectionContents.comparatorOf(value))
+                    ? Optional.of(ofFields.length == 0 ? copy : setFields(copy, ofFields))
+                    : Optional.empty();
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns whether {@link #restore} supports {@code value}. */
     public boolean canRestore(Object value) {
         return kind == Kind.OBJECT

@@ -34,6 +34,7 @@ public final class LogRewriter {
         EntryMetadata.FORMER_IDENTITY,
         EntryMetadata.HISTORY_START,
         EntryMetadata.CLASS_SCHEMAS,
+        EntryMetadata.CLASS_VERSIONS,
         EntryMetadata.TIME_SET_BACK
     };
 

@@ -20,6 +20,7 @@ import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
@@ -91,14 +92,6 @@ class UndeclaredMigrationTest {
         assertEquals(Set.of(), placesOfOldVersions());
 
         deploy(usesJackson, true);
-        if (usesJackson) { // The replaced value might come from a newer class, so the node takes no snapshot by itself.
-            assertEquals(
-                    hasSnapshot
-                            ? Set.of(OldVersions.Place.SNAPSHOT, OldVersions.Place.EVENTS)
-                            : Set.of(OldVersions.Place.EVENTS),
-                    placesOfOldVersions());
-            snapshot();
-        }
         awaitSnapshot();
         assertEquals(Set.of(OldVersions.Place.EVENTS), placesOfOldVersions());
 

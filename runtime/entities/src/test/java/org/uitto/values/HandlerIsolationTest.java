@@ -19,13 +19,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
@@ -192,18 +197,55 @@ class HandlerIsolationTest {
 
     private record Listed(List<Integer> guests, List<Integer> view) {}
 
-    @Test
-    void aViewThatARestartWouldForgetIsRejectedAtOnce() {
-        HandlerRunner<String, String, List<Object>> runner = runner(
-                ArrayList::new,
-                (state, command) -> {},
-                state -> state.add(new Party<>(new HashSet<String>(), Collections::unmodifiableSet)));
+    private static final class Room {
+        final Set<String> guests = new HashSet<>();
 
-        for (int i = 0; i < 20; i++) {
-            List<Object> state = i < 10 ? runner.emptyState() : runner.own(runner.newLife());
-            String message = "" + assertThrows(IllegalStateException.class, () -> handle(runner, state, "open"));
-            assertTrue(message.contains("stores a view of") && message.contains("Party.view"), message);
+        @Nullable
+        Set<String> view;
+
+        void open() {
+            view = Collections.unmodifiableSet(guests);
         }
+    }
+
+    private static final class Hotel {
+        final List<Room> rooms =
+                new ArrayList<>(Stream.generate(Room::new).limit(300).toList());
+    }
+
+    @Test
+    void aViewThatAppearsLateInAStateThatIsChangedInPlaceIsFound() {
+        AtomicReference<Consumer<Room>> change = new AtomicReference<>(room -> room.guests.add("anna"));
+        HandlerRunner<String, String, Hotel> runner = runner(
+                MutableStateCopier.exact(null),
+                Hotel::new,
+                (state, command) -> {},
+                hotel -> Objects.requireNonNull(change.get()).accept(hotel.rooms.get(299)));
+        Hotel hotel = runner.own(runner.newLife());
+        for (int i = 0; i < 20; i++) {
+            handle(runner, hotel, "join");
+        }
+
+        change.set(Room::open);
+        handle(runner, hotel, "open");
+
+        change.set(room -> room.guests.add("ben"));
+        String message = "" + assertThrows(IllegalStateException.class, () -> handle(runner, hotel, "join"));
+        assertTrue(message.contains("Room.view"), message);
+        assertEquals(Set.of("anna"), hotel.rooms.get(299).guests);
+    }
+
+    @Test
+    void anEventMayStoreAViewWhoseCollectionCannotChangeEvenAfterARestart() {
+        assertEquals(Set.of(), afterThreeEvents(Room::new, Room::open).view);
+        Room deserialized = new Room();
+        deserialized.view = Collections.unmodifiableSet(new HashSet<>());
+
+        HandlerRunner<String, String, Room> restarted =
+                runner(Room::new, (state, command) -> {}, room -> room.guests.add("anna"));
+
+        String message = "" + assertThrows(IllegalStateException.class, () -> handle(restarted, deserialized, "join"));
+        assertTrue(message.contains("holds a view of") && message.contains("Room.view"), message);
         List<Listed> exempt = afterThreeEvents(ArrayList::new, state -> {
             List<Integer> guests = new ArrayList<>();
             state.add(new Listed(guests, Collections.unmodifiableList(guests)));
@@ -327,6 +369,37 @@ class HandlerIsolationTest {
     }
 
     private record InRawList(List all) {}
+
+    @SuppressWarnings("serial")
+    private static final class Recipients extends ArrayList<ActorRef<Object>> {
+        final ActorRef<Object> sender;
+
+        Recipients(ActorRef<Object> sender) {
+            this.sender = sender;
+            add(sender);
+        }
+    }
+
+    @SuppressWarnings("serial")
+    private static final class ByName extends HashMap<String, ActorRef<Object>> {}
+
+    private record Notify(Recipients all, ByName byName, Queue<ActorRef<Object>> queue) {}
+
+    @Test
+    void aReferenceInAnyCollectionIsHeldOrRefused() {
+        ActorRef<Object> ref = SYSTEM.ignoreRef();
+        Notify notify = new Notify(new Recipients(ref), new ByName(), new LinkedBlockingQueue<>(List.of(ref)));
+        notify.byName.put("anna", ref);
+
+        assertHeld(notify, command -> command.all.get(0));
+        assertHeld(notify, command -> command.all.sender);
+        assertHeld(notify, command -> command.byName.values().iterator().next());
+        assertHeld(notify, command -> command.queue.element());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> assertHeld(
+                        new java.util.concurrent.ArrayBlockingQueue<>(1, false, List.of(ref)), Queue::element));
+    }
 
     private record Marked(Serializable payload) {}
 

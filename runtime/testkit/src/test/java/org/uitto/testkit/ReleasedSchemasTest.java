@@ -1,6 +1,7 @@
 package org.uitto.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -382,5 +383,61 @@ class ReleasedSchemasTest {
                 "tax is required");
         Files.delete(file());
         release(check("", BadOffer.class));
+    }
+
+    record Stocks(Map<Size, Long> bySize, List<Map<Item, Long>> byItem, Map<String, Size> sizes) {}
+
+    enum MergedSize {
+        @Formerly("LARGE")
+        @JsonAlias("LARGE")
+        SMALL
+    }
+
+    @Removed("size")
+    record UnsizedItem(int count) {}
+
+    record MergedStocks(
+            Map<MergedSize, Long> bySize, List<Map<UnsizedItem, Long>> byItem, Map<String, MergedSize> sizes) {}
+
+    record Counts(Map<Size, Long> bySize) implements Cbor {}
+
+    record MergedCounts(Map<MergedSize, Long> bySize) implements Cbor {}
+
+    @Test
+    void findsKeysOfAMapThatBecomeEqual() throws IOException {
+        release(withIds(Stocks.class, Size.class, Item.class));
+        ReleasedValues merged = withIds(MergedStocks.class, MergedSize.class, UnsizedItem.class);
+        assertRefused(merged, "Keys of the map in bySize", "Keys of the map in byItem");
+        assertFalse(assertThrows(AssertionError.class, merged::check).toString().contains("in sizes"));
+
+        Files.delete(file());
+        release(check("", Counts.class));
+        edit("$Counts#", "$MergedCounts#");
+        assertRefused(check("", MergedCounts.class), "bySize has keys that become equal");
+    }
+
+    sealed interface Discount {}
+
+    record Voucher(Code code) implements Discount {}
+
+    record Code(String text) {}
+
+    record Note(String text) {}
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Order(long price, Note[] notes, Discount discount) {}
+
+    @Removed({"notes", "discount"})
+    record BareOrder(long price) {}
+
+    @Removed("notes")
+    record DiscountedOrder(long price, Object discount) {}
+
+    @Test
+    void theClassesOfARemovedArrayOrSealedFieldMayBeDeleted() throws IOException {
+        release(withIds(Order.class, Note.class, Note[].class, Voucher.class, Code.class));
+
+        assertRefused(withIds(DiscountedOrder.class), "Voucher is missing");
+        release(withIds(BareOrder.class));
     }
 }

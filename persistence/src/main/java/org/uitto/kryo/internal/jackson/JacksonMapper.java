@@ -6,10 +6,16 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.Reflection;
 
 /** The {@code ObjectMapper} of one of Pekko's Jackson serializers. Uses reflection, because Jackson is no dependency. Thread-safe. */
@@ -75,10 +81,37 @@ public record JacksonMapper(Serializer serializer, Object mapper) {
         }
     }
 
-    /** Returns the {@code JsonNode} of what the serializer has written. */
+    /** Returns what the serializer has written as maps, lists, {@code JsonNode}s of single values, and null. */
+    @Nullable
     Object readTree(byte[] bytes) {
-        return Reflection.call(
-                method("readTree", byte[].class), mapper, Reflection.call(decompress(), serializer, (Object) bytes));
+        Method readTree = method("readTree", byte[].class);
+        Class<?> node = readTree.getReturnType();
+        return new NodeMethods(
+                        Reflection.method(node, "getNodeType"),
+                        Reflection.method(node, "fieldNames"),
+                        Reflection.method(node, "get", String.class))
+                .toPlain(Reflection.call(readTree, mapper, Reflection.call(decompress(), serializer, (Object) bytes)));
+    }
+
+    private record NodeMethods(Method getNodeType, Method fieldNames, Method get) {
+        @Nullable
+        Object toPlain(Object node) {
+            return switch (Reflection.call(getNodeType, node).toString()) {
+                case "OBJECT" -> {
+                    Map<Object, @Nullable Object> properties = new LinkedHashMap<>();
+                    ((Iterator<?>) Reflection.call(fieldNames, node))
+                            .forEachRemaining(name -> properties.put(name, toPlain(Reflection.call(get, node, name))));
+                    yield properties;
+                }
+                case "ARRAY" -> {
+                    List<@Nullable Object> elements = new ArrayList<>();
+                    ((Iterable<?>) node).forEach(element -> elements.add(toPlain(element)));
+                    yield elements;
+                }
+                case "NULL" -> null;
+                default -> node;
+            };
+        }
     }
 
     private Method decompress() {

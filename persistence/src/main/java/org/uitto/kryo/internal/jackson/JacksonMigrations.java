@@ -37,6 +37,7 @@ public final class JacksonMigrations {
 
     private final ExtendedActorSystem system;
     private final ClassVersions versions;
+    private final JacksonVersionCheck structures;
     private final Map<String, Integer> sampleCounts = new ConcurrentHashMap<>();
     private final Set<String> classesWithMigratedValues = ConcurrentHashMap.newKeySet();
 
@@ -44,7 +45,8 @@ public final class JacksonMigrations {
     private final Map<List<Format>, Boolean> newer = new ConcurrentHashMap<>();
 
     /** Creates an instance that records its findings in {@code versions}. */
-    public JacksonMigrations(ExtendedActorSystem system, ClassVersions versions) {
+    public JacksonMigrations(ExtendedActorSystem system, ClassVersions versions, JacksonVersionCheck structures) {
+        this.structures = structures;
         this.system = system;
         this.versions = versions;
     }
@@ -93,19 +95,27 @@ public final class JacksonMigrations {
         if (listener != null && !(hasSameSerializer && own.manifest.equals(manifest))) {
             listener.onOtherVersion(className, isNewer);
         } else if (listener != null && listener.comparesValues() && JacksonMapper.isUsedBy(own.serializer)) {
-            reportUndeclaredChange(className, own.serializer, bytes, writer.apply(value), listener);
+            reportUndeclaredChange(className, own, bytes, writer.apply(value), listener);
         }
         return Optional.empty();
     }
 
     /** Reports data that an alias or a constructor has changed. If a value is gone, a newer class may have written it. */
-    private static void reportUndeclaredChange(
-            String className, Serializer serializer, byte[] stored, byte[] current, VersionListener<?> listener) {
+    private void reportUndeclaredChange(
+            String className, Format format, byte[] stored, byte[] current, VersionListener<?> listener) {
         if (!Arrays.equals(stored, current)) {
-            JacksonProperties before = JacksonProperties.of(serializer, stored).orElseThrow();
-            JacksonProperties after = JacksonProperties.of(serializer, current).orElseThrow();
+            JacksonProperties before =
+                    JacksonProperties.of(format.serializer, stored).orElseThrow();
+            JacksonProperties after =
+                    JacksonProperties.of(format.serializer, current).orElseThrow();
             if (!before.values().equals(after.values())) {
-                listener.onOtherVersion(className, !before.areContainedIn(after));
+                listener.onOtherVersion(
+                        className, before.hasValuesUnknownTo(after, structures.formerNamesIn(format.manifest)));
+                if (after.hasValuesAddedTo(before)) {
+                    structures
+                            .namesIn(format.manifest)
+                            .forEach(name -> versions.addMigrationInput(format.manifest, name));
+                }
             }
         }
     }
@@ -181,7 +191,7 @@ public final class JacksonMigrations {
     }
 
     /** Pekko's Jackson serializers append the version of a migration to the class name. */
-    private static int versionIn(String manifest) {
+    static int versionIn(String manifest) {
         Matcher version = MANIFEST_VERSION.matcher(manifest);
         return version.find() ? Integer.parseInt(version.group(1)) : 1;
     }

@@ -1,21 +1,18 @@
 package org.uitto.kryo.internal.jackson;
 
-import java.lang.reflect.Method;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.serialization.Serializer;
-import org.uitto.kryo.internal.Reflection;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The properties in bytes that one of Pekko's Jackson serializers has written. They reveal what Jackson skips without a report. Uses
- * reflection, because Jackson is no dependency.
+ * The properties in bytes that one of Pekko's Jackson serializers has written. They reveal what Jackson skips without a report.
  *
  * @param values the values other than null, in JSON, by their path; the elements of an array share one path
  * @param paths those of all properties, whatever their values
@@ -25,39 +22,44 @@ public record JacksonProperties(Map<String, Set<String>> values, Set<String> pat
     public static Optional<JacksonProperties> of(Serializer serializer, byte[] bytes) {
         return JacksonMapper.of(serializer).map(mapper -> {
             JacksonProperties properties = new JacksonProperties(new HashMap<>(), new HashSet<>());
-            Class<?> node = mapper.method("readTree", byte[].class).getReturnType();
-            properties.add(new NodeMethods(node), mapper.readTree(bytes), "");
+            properties.add(mapper.readTree(bytes), "");
             return properties;
         });
     }
 
-    private record NodeMethods(Method getNodeType, Method fieldNames, Method get) {
-        NodeMethods(Class<?> node) {
-            this(
-                    Reflection.method(node, "getNodeType"),
-                    Reflection.method(node, "fieldNames"),
-                    Reflection.method(node, "get", String.class));
+    private void add(@Nullable Object node, String path) {
+        if (node instanceof Map<?, ?> properties) {
+            properties.forEach((name, value) -> {
+                paths.add(path + "/" + name);
+                add(value, path + "/" + name);
+            });
+        } else if (node instanceof List<?> elements) {
+            elements.forEach(element -> add(element, path + "[]"));
+        } else if (node != null) {
+            values.computeIfAbsent(path, added -> new HashSet<>()).add(node.toString());
         }
     }
 
-    private void add(NodeMethods methods, Object node, String path) {
-        switch (Reflection.call(methods.getNodeType, node).toString()) {
-            case "OBJECT" ->
-                ((Iterator<?>) Reflection.call(methods.fieldNames, node)).forEachRemaining(name -> {
-                    paths.add(path + "/" + name);
-                    add(methods, Reflection.call(methods.get, node, name), path + "/" + name);
-                });
-            case "ARRAY" -> ((Iterable<?>) node).forEach(element -> add(methods, element, path + "[]"));
-            case "NULL" -> {}
-            default -> values.computeIfAbsent(path, added -> new HashSet<>()).add(node.toString());
-        }
+    /** Returns whether a value is in a property that {@code other} lacks, and that is not among the {@code formerNames} of its classes. */
+    public boolean hasValuesUnknownTo(JacksonProperties other, Set<String> formerNames) {
+        return values.keySet().stream()
+                .filter(path ->
+                        !other.values.containsKey(path) && !other.paths.contains(path.replaceFirst("(\\[])+$", "")))
+                .anyMatch(
+                        path -> Stream.of(path.replace("[]", "").split("/", 0)).noneMatch(formerNames::contains));
     }
 
-    /** Returns whether {@code other} has all of these values. */
-    public boolean areContainedIn(JacksonProperties other) {
+    /** Returns whether a property has a value that it lacks in {@code stored}, other than a default, or that of a renamed property. */
+    boolean hasValuesAddedTo(JacksonProperties stored) {
+        Set<String> explained = new HashSet<>(JacksonDifferences.ZEROS);
+        stored.values.forEach(
+                (path, found) -> explained.addAll(values.containsKey(path) || paths.contains(path) ? Set.of() : found));
         return values.entrySet().stream()
-                .allMatch(
-                        own -> other.values.getOrDefault(own.getKey(), Set.of()).containsAll(own.getValue()));
+                .anyMatch(own -> own.getValue().stream()
+                        .anyMatch(value -> !explained.contains(value)
+                                && !stored.values
+                                        .getOrDefault(own.getKey(), Set.of())
+                                        .contains(value)));
     }
 
     /** Returns the names of the properties that only one of the two has, the outer ones first. */

@@ -2,6 +2,7 @@ package org.uitto.kryo.internal.schema;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -38,6 +40,8 @@ public final class ClassVersions {
     };
 
     private final LocalClasses registry;
+    private final ClassFacts facts = new ClassFacts();
+    private final Set<String> observedInputs = ConcurrentHashMap.newKeySet();
     private final Set<Reading> readings = new CopyOnWriteArraySet<>();
 
     /** The readings that release 0.4 has already ignored. Their values stay readable, but are not rewritten. */
@@ -64,6 +68,26 @@ public final class ClassVersions {
 
     public ClassVersions(LocalClasses registry) {
         this.registry = registry;
+    }
+
+    public ClassFacts facts() {
+        return facts;
+    }
+
+    /** Records that this release changes values of a version of a class, which do not show whether they are migrated, possibly from {@code field}. */
+    public void addMigrationInput(String version, String field) {
+        if (observedInputs.add(version + " " + field)) {
+            facts.add(ClassFacts.Kind.MIGRATION_INPUT, version + " " + field);
+        }
+    }
+
+    public boolean isMigrationInput(String version, String field) {
+        return facts.has(ClassFacts.Kind.MIGRATION_INPUT, version + " " + field);
+    }
+
+    /** Returns whether this release has {@linkplain #addMigrationInput such a migration}. */
+    public boolean hasUndeclaredMigration() {
+        return !observedInputs.isEmpty();
     }
 
     /** Returns false if a class has no code that could change a value while it is read. */
@@ -257,7 +281,7 @@ public final class ClassVersions {
 
     /** Returns a number that changes whenever {@link #missingMigration(IntFunction)} may have another result. */
     public int count() {
-        return readings.size();
+        return readings.size() + observedInputs.size();
     }
 
     private Optional<String> missingMigration(Set<Reading> known, IntFunction<@Nullable ClassSchema> writtenAs) {
@@ -360,17 +384,32 @@ public final class ClassVersions {
             output.writeByte(MANIFEST);
             output.writeString(manifest);
         }
+        output.writeBytes(toBytes(facts.all()));
         return output.toBytes();
     }
 
-    /** Adds the result of {@link #toBytes}. */
-    public void restore(byte[] bytes) {
+    /** Writes {@linkplain ClassFacts#all facts} like manifests, which release 0.5 keeps without using them. */
+    public static byte[] toBytes(List<String> facts) {
+        Output output = new Output(64, -1);
+        for (String fact : facts) {
+            output.writeByte(MANIFEST);
+            output.writeString(fact);
+        }
+        return output.toBytes();
+    }
+
+    /** Adds a result of {@code toBytes}, and returns its facts. */
+    public List<String> restore(byte[] bytes) {
+        List<String> found = new ArrayList<>();
         for (Input input = new Input(bytes); !input.end(); ) {
             if (input.readByte() == MANIFEST) {
-                migratedManifests.add(input.readString());
+                String text = input.readString();
+                (ClassFacts.isFact(text) ? found : migratedManifests).add(text);
             } else {
                 readings.add(Reading.read(input));
             }
         }
+        found.forEach(facts::restore);
+        return found;
     }
 }

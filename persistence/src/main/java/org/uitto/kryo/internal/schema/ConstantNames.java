@@ -18,6 +18,9 @@ public record ConstantNames(Map<String, List<String>> formerNames) {
     /** No identifier has it. */
     private static final String SEPARATOR = "<";
 
+    /** Marks the schema of an enum without renamed constants. Releases before 0.6 did not list them. */
+    public static final String MARKER = SEPARATOR;
+
     /** Returns the constants that a schema lists. */
     public static ConstantNames in(ClassSchema schema) {
         Map<String, List<String>> formerNames = new TreeMap<>();
@@ -38,7 +41,9 @@ public record ConstantNames(Map<String, List<String>> formerNames) {
     public ClassSchema addTo(ClassSchema schema) {
         List<String> entries = new ArrayList<>();
         formerNames.forEach((name, former) -> entries.add(name + SEPARATOR + String.join(SEPARATOR, former)));
-        schema.removed().stream().filter(text -> !isEntry(text)).forEach(entries::add);
+        schema.removed().stream()
+                .filter(text -> !isEntry(text) && (formerNames.isEmpty() || !text.equals(MARKER)))
+                .forEach(entries::add);
         return new ClassSchema(schema.id(), schema.form(), schema.parts(), List.copyOf(entries));
     }
 
@@ -92,7 +97,7 @@ public record ConstantNames(Map<String, List<String>> formerNames) {
     }
 
     /** Returns the other constants that once had this name. */
-    private List<String> successorsOf(String name) {
+    public List<String> successorsOf(String name) {
         return formerNames.keySet().stream()
                 .filter(other -> !other.equals(name) && formerNamesOf(other).contains(name))
                 .toList();

@@ -30,7 +30,8 @@ public record Reading(
         return new Reading(written, reader, all, all, Set.of());
     }
 
-    static String keyOf(ClassSchema schema) {
+    /** Returns a short text that identifies a schema. */
+    public static String keyOf(ClassSchema schema) {
         Output output = new Output(64, -1);
         schema.write(output);
         return KEY_PREFIX + schema.id() + KEY_PREFIX + Arrays.hashCode(output.toBytes());

@@ -15,6 +15,19 @@ public final class VersionDifferences<Skipped> implements VersionListener<Skippe
     private final Set<String> classNames = new TreeSet<>();
     private boolean hasNewer;
     private boolean comparesValues;
+    private boolean mayBeUnconverted;
+
+    /** Returns an instance for data that {@linkplain #mayBeUnconverted may be unconverted}. */
+    public static <Skipped> VersionDifferences<Skipped> ofUnconverted() {
+        VersionDifferences<Skipped> differences = new VersionDifferences<>();
+        differences.mayBeUnconverted = true;
+        return differences;
+    }
+
+    @Override
+    public boolean mayBeUnconverted() {
+        return mayBeUnconverted;
+    }
 
     /** Returns an instance that {@linkplain #comparesValues compares values}. */
     public static <Skipped> VersionDifferences<Skipped> comparingValues() {

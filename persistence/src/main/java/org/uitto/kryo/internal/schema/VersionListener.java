@@ -19,4 +19,9 @@ public interface VersionListener<Skipped> extends Consumer<Skipped> {
     default boolean comparesValues() {
         return false;
     }
+
+    /** Returns whether the data may have missed the conversion by an earlier release, as events always have. */
+    default boolean mayBeUnconverted() {
+        return false;
+    }
 }

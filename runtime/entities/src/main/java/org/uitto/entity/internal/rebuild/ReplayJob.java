@@ -30,7 +30,7 @@ final class ReplayJob<Command> {
     final EntityReplay<Command> replay;
 
     /** The differences between the events of the history and the classes of this node. */
-    final VersionDifferences<Omission> differences = new VersionDifferences<>();
+    final VersionDifferences<Omission> differences = VersionDifferences.ofUnconverted();
 
     private final String entityId;
     private final EntityHistory history;

@@ -32,6 +32,9 @@ final class RecordRewriter {
     /** These steps make no pauses, so a small store is checked before it is used, and rewritten before its next snapshot. */
     private static final int FIRST_STEPS = 20;
 
+    /** Replaces the fingerprint while records may need an undeclared migration. */
+    private static final long UNCONVERTED = 1;
+
     private final WorkingCopy copy;
     private final StoredEntityCodec codec;
     private final KryoCodec kryo;
@@ -105,9 +108,11 @@ final class RecordRewriter {
 
     /** Returns the fingerprint of the classes (8 bytes), the next slice, the number of slices that remain to be checked (4 each), and {@link #migrating} as lines. */
     byte[] progress() {
+        boolean hasUnconverted =
+                codec.hasUnconverted || (kryo.versions().hasUndeclaredMigration() && !classNames.isEmpty());
         byte[] names = String.join("\n", migrating).getBytes(UTF_8);
         return ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES + names.length)
-                .putLong(fingerprint().orElse(0L))
+                .putLong(hasUnconverted ? UNCONVERTED : fingerprint().orElse(0L))
                 .putInt(next.slice())
                 .putInt(findings.kept.isEmpty() ? remainingSlices : EntityTypeKey.SLICES)
                 .put(names)
@@ -126,6 +131,7 @@ final class RecordRewriter {
         start(EntityTypeKey.SLICES);
         if (progress.length > 0) {
             ByteBuffer saved = ByteBuffer.wrap(progress);
+            codec.hasUnconverted = saved.getLong(0) == UNCONVERTED;
             boolean isSame = Optional.of(saved.getLong()).equals(fingerprint());
             next = EntityKeys.ENTITY.first(saved.getInt());
             int remaining = saved.getInt();
@@ -194,6 +200,9 @@ final class RecordRewriter {
         }
         if (remaining == 0) {
             codec.setAllCurrent(names.isEmpty());
+            if (names.isEmpty()) {
+                codec.hasUnconverted = false;
+            }
             rewritten.forEach(name -> rewrittenListener.onOtherVersion(name, false));
             rewritten.clear();
             migrating.retainAll(mayWrite ? Set.of() : names);

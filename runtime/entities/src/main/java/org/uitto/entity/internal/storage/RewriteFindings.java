@@ -25,8 +25,7 @@ final class RewriteFindings {
 
     /** See {@link StoredValue#rewrite}. */
     @Nullable
-    RestingValue rewrite(StoredValue stored, KryoCodec codec) {
-        VersionDifferences<Omission> differences = new VersionDifferences<>();
+    RestingValue rewrite(StoredValue stored, KryoCodec codec, VersionDifferences<Omission> differences) {
         RestingValue current = stored.rewrite(
                 codec, rewritten, kept, differences, error -> unreadable = unreadable.plus("State " + error));
         hasUnknownData |= differences.hasOmissions();

@@ -14,6 +14,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.store.internal.StoreException;
@@ -63,6 +64,9 @@ final class StoredEntityCodec {
 
     private final VersionListener<Omission> listener;
     private volatile boolean isAllCurrent = true;
+
+    /** Whether an earlier release has left records that need its undeclared migration. */
+    volatile boolean hasUnconverted;
 
     /** @param listener receives how the states that are decoded differ from the classes */
     StoredEntityCodec(KryoCodec codec, VersionListener<Omission> listener) {
@@ -189,7 +193,9 @@ final class StoredEntityCodec {
         } catch (RuntimeException e) {
             throw corrupt(id, e);
         }
-        RestingValue state = findings.rewrite(stored, codec);
+        VersionDifferences<Omission> differences =
+                hasUnconverted ? VersionDifferences.ofUnconverted() : new VersionDifferences<>();
+        RestingValue state = findings.rewrite(stored, codec, differences);
         if (state == null) {
             return null;
         }
@@ -220,6 +226,9 @@ final class StoredEntityCodec {
         }
         StoredValue stored = StoredValue.ofRemaining(input, schemas.writtenAs);
         try {
+            if (hasUnconverted) {
+                stored.value(codec, VersionDifferences.ofUnconverted());
+            }
             RestingValue converted = codec.rest(stored.value(codec, listener));
             if (current == null && converted.shapes().equals(schemas.writtenAs)) {
                 schemas.current = converted.shapes();

@@ -409,6 +409,35 @@ class RecordRewriterTest {
         assertEquals(new Extended("5", null), later.record(0).state(later.kryo));
     }
 
+    record Listing(long cents, List<Long> history) {}
+
+    record Appending(long cents, List<Long> history) {
+        Appending {
+            if (!history.contains(cents)) {
+                history.add(cents);
+            }
+        }
+    }
+
+    @Removed("cents")
+    record Listed(List<Long> history) {}
+
+    @Test
+    void aMigrationInPlaceCanBeRemovedOnlyAfterThePass() throws Exception {
+        Release second =
+                kryo(Appending.class).opening(kryo(Listing.class).writing(id -> new Listing(id, new ArrayList<>())));
+        second.rewriter.step();
+
+        Release early = kryo(Listed.class).openingSnapshotOf(second);
+        early.finish();
+        assertTrue(early.rewriter.unreadable().count() > 0);
+        assertFails(kryo(Listed.class).openingSnapshotOf(early), COUNT - 1, "Restore the field cents");
+
+        Release restored = kryo(Appending.class).openingSnapshotOf(early);
+        restored.finish();
+        kryo(Listed.class).openingSnapshotOf(restored).assertStates(id -> new Listed(List.of(id)));
+    }
+
     private static void assertFails(Release release, int id, String reason) {
         String error = assertInstanceOf(
                         FailedEntityRecord.class, release.record(id).orFailed("e" + id))

@@ -129,8 +129,10 @@ public final class HandlerRunner<Command, Event, State> {
         for (Event event : call.events) {
             AppliedEvent<State> applied =
                     apply(current, toStored(event, current.sequenceNr() + 1, defaultPersistenceId), readBack);
-            isolation.requireNoNewView(applied.state(), event);
             events.add(kept.apply(applied));
+            if (isolation.hasNewView(applied.state(), event)) {
+                requireNoStaleView(applied.state(), call.events.subList(events.size(), call.events.size()));
+            }
             if (updatesCaptured) {
                 eventsOfFirstLife.add(applied.readBack());
                 updatesCaptured = !applied.endsLife();
@@ -155,23 +157,27 @@ public final class HandlerRunner<Command, Event, State> {
         });
     }
 
+    private void requireNoStaleView(State state, List<Event> events) {
+        if (!isolation.copier.viewsOfParts().isEmpty()) {
+            new MutationCheck<>(behavior.getClass(), isolation, this::isDeleted)
+                    .requireNoChangeOfSharedObjects(state, events);
+        }
+    }
+
     private Call<Event, State> callCommandHandler(Life<State> life, Command command) {
         State state = life.state();
         setSequenceNr(life.sequenceNr());
-        isolation.copier.inspectEmptyState(isolation.emptyState, isolation.declared.state());
+        isolation.copier.views.update(behavior.getClass(), isolation.emptyState, isolation.declared.state());
         if (isolation.owns(state)) {
             ownedSequenceNr = UNKNOWN;
             Call<Event, State> call = call(state, command, true);
             ownedSequenceNr = life.sequenceNr();
+            requireNoStaleView(state, call.events);
             return call;
         } else if (isolation.isConstant(state)) {
             Optional<Call<Event, State>> call = isolation.withConstant(state, () -> call(state, command, true));
             if (call.isPresent()) {
-                if (!isolation.copier.viewsOfParts().isEmpty()) {
-
-                    new MutationCheck<>(behavior.getClass(), isolation, this::isDeleted)
-                            .requireNoChangeOfSharedObjects(state, call.get().events);
-                }
+                requireNoStaleView(state, call.get().events);
                 return call.get();
             }
         }

@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.internal.DeclaredType;
-import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
@@ -45,13 +44,13 @@ public final class MutableStateCopier {
     public static final int MIN_IN_PLACE_SIZE = 200;
 
     /** For a large state, the calls with each class of command or event that get a copy. */
-    private static final int FIRST_CALLS = 5;
+    static final int FIRST_CALLS = 5;
 
     /** Replaces the limit for an immutable state whose persistent collections must be scanned: its handlers cost much less than a scan. */
     private static final int SCAN_LIMIT = 100;
 
     /** The size above which a sample shares arrays and the contents of library collections, to bound its memory. */
-    private static final long MAX_SAMPLE_SIZE = 1_000_000;
+    static final long MAX_SAMPLE_SIZE = 1_000_000;
 
     /** The total size of the copies that uncommitted commands may hold. */
     private static final long MAX_UNCOMMITTED_SIZE = 5_000_000;
@@ -85,10 +84,7 @@ public final class MutableStateCopier {
     private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
     private final Set<FieldLocation> sharedPlaces = new HashSet<>();
-    private final Set<ViewOfPart> viewsOfParts = new HashSet<>();
-    private final Map<Class<?>, Integer> viewSearchCounts = new HashMap<>();
-    private Set<ViewOfPart> viewsOfEmptyState = Set.of();
-    private boolean hasInspectedEmptyState;
+    final KnownViews views;
     private @Nullable Listener listener;
     private @Nullable Object lastImmutable;
     private boolean isChangedInPlace;
@@ -106,6 +102,7 @@ public final class MutableStateCopier {
         this.limit = limit;
         this.system = system;
         this.kryo = kryo;
+        this.views = new KnownViews(() -> system == null ? kryo : KryoCodec.get(system));
         this.serialization = system == null ? null : new StoredValueCodec(system);
     }
 
@@ -197,51 +194,7 @@ public final class MutableStateCopier {
         if (!copy.sharedPlaces().isEmpty()) {
             sharedPlaces.addAll(copy.sharedPlaces());
         }
-        Set<ViewOfPart> views = copy.viewsOfParts();
-        if (!views.isEmpty()) {
-            viewsOfParts.addAll(views);
-        }
-    }
-
-    /** Finds the views that constructors and field initializers create, which a deserialized state no longer shows. */
-    void inspectEmptyState(@Nullable Object empty, DeclaredType type) {
-        if (!hasInspectedEmptyState && empty != null && !type.isImmutable()) {
-            hasInspectedEmptyState = true;
-            synchronized (empty) { // See ChangeDetector.unlessChanged.
-                viewsOfEmptyState = new DeepCopy(empty, type, MAX_SAMPLE_SIZE).viewsOfParts();
-            }
-            viewsOfParts.addAll(viewsOfEmptyState);
-        }
-    }
-
-    /**
-     * Returns a view in the result of an event handler that would be unknown after a restart, because the empty state lacks it.
-     *
-     * @param avoidsCopies whether the state is too large to be searched after every event
-     */
-    Optional<ViewOfPart> newViewIn(Object state, DeclaredType type, Object event, boolean avoidsCopies) {
-        if (type.isImmutable() || !SharingAnalysis.mayHoldView(state.getClass())) {
-            return Optional.empty();
-        } else if (avoidsCopies || (isLarge && !isChangedInPlace)) {
-            if (viewSearchCounts.getOrDefault(event.getClass(), 0) >= FIRST_CALLS) {
-                return Optional.empty();
-            }
-            viewSearchCounts.merge(event.getClass(), 1, Integer::sum);
-        }
-        for (ViewOfPart view : new DeepCopy(state, type, MAX_SAMPLE_SIZE).viewsOfParts()) {
-            if (!isUnchecked(view.holder())
-                    && viewsOfEmptyState.stream()
-                            .noneMatch(known -> known.holder().equals(view.holder()) && known.shows(view.viewed()))) {
-                viewSearchCounts.remove(event.getClass());
-                return Optional.of(view);
-            }
-        }
-        return Optional.empty();
-    }
-
-    private boolean isUnchecked(FieldModel field) {
-        KryoCodec codec = system == null ? kryo : KryoCodec.get(system);
-        return codec != null && codec.bindings().isUnchecked(field.qualifiedName());
+        views.addAll(copy.viewsOfParts());
     }
 
     /** Returns whether Kryo is known to be the serializer of {@code value}. */
@@ -256,7 +209,12 @@ public final class MutableStateCopier {
 
     /** Returns the fields in which some state has held a view of one of its mutable collections. */
     Set<ViewOfPart> viewsOfParts() {
-        return viewsOfParts;
+        return views.all();
+    }
+
+    /** Returns whether the state is too large to be copied for each call. */
+    boolean isSampling() {
+        return isLarge && !isChangedInPlace;
     }
 
     private void noteUnneededCopy(Object state) {
@@ -360,7 +318,7 @@ public final class MutableStateCopier {
 
     /** Returns whether some state has held one mutable object in several places, directly or through a view. */
     boolean hasSharedObjects() {
-        return !sharedPlaces.isEmpty() || !viewsOfParts.isEmpty();
+        return !sharedPlaces.isEmpty() || !views.all().isEmpty();
     }
 
     /** Returns whether to find out if one event of a command stores an object twice and a later one changes it. */

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.replicated.internal.copy.ChangeDetector;
 import org.uitto.replicated.internal.copy.ChangeDetector.Change;
@@ -110,11 +111,12 @@ final class MutationCheck<Event, State> {
                 && !before.isEmpty()
                 && detector.firstChangeAt(view::shows).isPresent()
                 && view.valuesIn(after).containsAll(before)) {
-            throw copier.refusal(
-                    "The event handler of " + name + " changes " + view.viewed() + " on "
-                            + event.getClass().getName() + ", and the field " + view.holder()
-                            + " holds a view of that collection. A snapshot stores the two separately, so the view would miss"
-                            + " the change; nothing was persisted. Return the view from a method instead, or store a copy, as with Set.copyOf.");
+            throw copier.refusal("The event handler of " + name + " changes " + view.viewed() + " on "
+                    + event.getClass().getName() + ", and the field " + view.holder()
+                    + " holds a view of that collection. A snapshot stores the two separately, so the view would miss"
+                    + " the change; nothing was persisted. Return the view from a method instead, or store a copy, as with Set.copyOf."
+                    + " If only an earlier release has stored a view there, list the field in "
+                    + RoundTripComparisonRules.SETTING + ".");
         }
     }
 }

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -94,22 +93,18 @@ final class StateIsolation<Event, State> {
         return given;
     }
 
-    /** Rejects the command whose {@code event} has led to {@code state}, if that has a view which could go stale unnoticed. */
-    void requireNoNewView(State state, Event event) {
-        if (state == null || state == emptyState || event == null) {
-            return;
-        }
-        copier.newViewIn(state, declared.state(), event, owns(state) || scanned != null)
-                .ifPresent(view -> {
-                    throw copier.refusal("The event handler of "
-                            + behavior.getClass().getName() + " stores a view of " + view.viewed()
-                            + " in the field " + view.holder() + " on "
-                            + event.getClass().getName()
-                            + ". A snapshot stores the two separately, so the view would miss later changes; nothing was persisted."
-                            + " Return the view from a method instead, or store a copy, as with Set.copyOf. If the collection never"
-                            + " changes, annotate the class with @Immutable, or list the field in "
-                            + RoundTripComparisonRules.SETTING + ".");
-                });
+    /** Returns whether {@code event} has given {@code state} a view of a collection in a field that had none so far. */
+    boolean hasNewView(State state, Event event) {
+        return state != null
+                && state != emptyState
+                && event != null
+                && copier.views.search(
+                        behavior.getClass(),
+                        state,
+                        declared.state(),
+                        event,
+                        owns(state) || scanned != null || copier.isSampling(),
+                        owns(state));
     }
 
     State forCallback(State state) {

@@ -49,7 +49,8 @@ public final class StateSerializabilityCheck {
         executor.execute(() -> {
             AtomicLong lengthBytes = new AtomicLong();
             try {
-                new ValueCodec(system).writeChunked(state, isOfAnySize, chunk -> lengthBytes.addAndGet(chunk.length()));
+                new StateCodec(new ValueCodec(system))
+                        .writeChunked(state, isOfAnySize, chunk -> lengthBytes.addAndGet(chunk.length()));
                 record(Optional.empty());
             } catch (CodecException e) {
                 record(Optional.of(String.valueOf(e.getMessage())));

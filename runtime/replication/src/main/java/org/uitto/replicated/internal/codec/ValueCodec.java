@@ -2,14 +2,13 @@ package org.uitto.replicated.internal.codec;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.NotSerializableException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -20,25 +19,22 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
-import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
-import org.uitto.kryo.LargeObjects;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.ShapeReader;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.UnreadableBytesException;
-import org.uitto.kryo.internal.CanonicalForm;
+import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.schema.ClassVersions;
-import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
 
 /**
@@ -59,16 +55,15 @@ public final class ValueCodec {
     private final ClassVersions versions;
     private final ErrorReplies errors;
     private final KryoSerializer kryo;
-    private final LargeObjects largeObjects;
     private final StringCache manifests = new StringCache();
     private final Output buffer = new Output(1024, -1);
     private final Input singleValueInput = new Input();
     private final ShapeReader schemaReader;
-    private final Logger log;
     private final Address address;
     private final IntSupplier protocolVersion;
 
     private final Consumer<Omission> omissionLogger = this::logOmission;
+    private final Set<String> storedFacts = new HashSet<>();
     private ClassShapes appended = ClassShapes.NONE;
     private @Nullable RoundTripCheck replies;
 
@@ -84,10 +79,8 @@ public final class ValueCodec {
         this.kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
         this.bindings = KryoCodec.get(system).bindings();
         this.versions = KryoCodec.get(system).versions();
-        this.largeObjects = LargeObjects.of(system);
         this.errors = new ErrorReplies(system);
         this.schemaReader = kryo.shapeReader();
-        this.log = system.log();
         this.address = system.address();
     }
 
@@ -157,9 +150,6 @@ public final class ValueCodec {
         }
     }
 
-    /** The serializer id and manifest that Pekko needs to deserialize a value. */
-    public record WrittenBy(int serializerId, String manifest) {}
-
     /** Serializes {@code values}, followed by the schemas of their classes. */
     public byte[] write(List<?> values) throws CodecException {
         return write(values, MAX_MESSAGE_SIZE);
@@ -197,67 +187,7 @@ public final class ValueCodec {
         return bytes;
     }
 
-    /** Returns the serializer id and manifest for {@code value}. */
-    public WrittenBy writerOf(Object value) throws CodecException {
-        try {
-            Serializer serializer = serializerFor(value);
-            return new WrittenBy(serializer.identifier(), Serializers.manifestFor(serializer, value));
-        } catch (Throwable e) {
-            throw unwritable(value, ApplicationExceptionPolicy.contain(e));
-        }
-    }
-
-    /**
-     * Passes the raw bytes of a possibly large value to {@code chunks}. Serializers other than Uitto's produce a single
-     * chunk.
-     *
-     * @param isOfAnySize whether it may exceed the maximum message size
-     * @return the schemas of its classes
-     */
-    public ClassShapes writeChunked(Object value, boolean isOfAnySize, Consumer<ByteString> chunks)
-            throws CodecException {
-        try {
-            Serializer serializer = serializerFor(value);
-            if (serializer instanceof KryoSerializer) {
-                return isOfAnySize ? largeObjects.write(value, chunks) : largeObjects.writeAsMessage(value, chunks);
-            }
-            chunks.accept(ByteString.fromArrayUnsafe(
-                    CanonicalForm.isActive()
-                            ? SerializerChoice.canonicalBytes(bindings, serializer, value)
-                            : bindings.toBinary(serializer, value)));
-            return ClassShapes.NONE;
-        } catch (Throwable e) {
-            throw unwritable(value, ApplicationExceptionPolicy.contain(e));
-        }
-    }
-
-    /**
-     * Reads a value that {@link #writeChunked} has written from the next {@code lengthBytes} of {@code source}.
-     *
-     * @throws UncheckedIOException if {@code source} fails
-     */
-    public Object readChunked(
-            WrittenBy writer, InputStream source, long lengthBytes, ClassShapes writtenAs, Consumer<Omission> omissions)
-            throws CodecException {
-        byte[] whole;
-        try {
-            if (writer.serializerId() == kryo.identifier()) {
-                return largeObjects.read(writer.manifest(), source, lengthBytes, writtenAs, omissions);
-            }
-            whole = source.readNBytes(Math.toIntExact(lengthBytes));
-        } catch (NotSerializableException e) {
-            throw unreadable(writer.serializerId(), writer.manifest(), e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        try {
-            return deserialized(writer.serializerId(), writer.manifest(), whole, omissions);
-        } catch (Throwable e) {
-            throw unreadable(writer.serializerId(), writer.manifest(), ApplicationExceptionPolicy.contain(e));
-        }
-    }
-
-    private Serializer serializerFor(Object value) throws NotSerializableException {
+    Serializer serializerFor(Object value) throws NotSerializableException {
         return SerializerChoice.serializerFor(serialization, kryo, value);
     }
 
@@ -313,7 +243,7 @@ public final class ValueCodec {
         return taken;
     }
 
-    private static CodecException unwritable(Object value, Throwable e) {
+    static CodecException unwritable(Object value, Throwable e) {
         return new CodecException(
                 "A value of class " + value.getClass().getName() + " cannot be serialized: " + reason(e), e);
     }
@@ -380,31 +310,6 @@ public final class ValueCodec {
         return read(input, writtenAs, omissionLogger);
     }
 
-    /** Returns the classes of which a stored reply holds another version, whether or not this node can read it. */
-    public List<String> otherVersions(byte[] reply) {
-        try {
-            Input input = new Input(
-                    reply.clone()); // Kryo changes a string's last byte while it reads, and other threads share the
-            // array.
-            return otherVersions(input, schemasAfter(input, 1));
-        } catch (CodecException e) {
-            return List.of(); // It holds no value.
-        }
-    }
-
-    /** Reads the next value, and returns the classes of which it holds another version, or what this node lacks to read it. */
-    public List<String> otherVersions(Input input, ClassShapes writtenAs) throws CodecException {
-        int end = positionAfter(input, 1);
-        VersionDifferences<Omission> differences = VersionDifferences.comparingValues();
-        try {
-            read(input, writtenAs, differences);
-        } catch (CodecException e) {
-            e.unknown().ifPresent(omission -> differences.onOtherVersion(omission.text(), false));
-        }
-        input.setPosition(end);
-        return differences.classNames();
-    }
-
     /** Returns {@code bytes}, a single value from {@link #write}, with {@code more} added to its schemas. */
     public byte[] withSchemas(byte[] bytes, ClassShapes more) throws CodecException {
         Input input = new Input(bytes);
@@ -447,6 +352,21 @@ public final class ValueCodec {
         }
     }
 
+    /** Adds the versions of classes that the group's log or snapshot has recorded. */
+    public void restoreVersions(EntryMetadata metadata, boolean isCommitted) {
+        List<String> facts = metadata.get(EntryMetadata.CLASS_VERSIONS)
+                .map(versions::restore)
+                .orElse(List.of());
+        if (isCommitted) {
+            storedFacts.addAll(facts);
+        }
+    }
+
+    /** Returns whether the group has committed a fact about a class. */
+    public boolean hasStored(String fact) {
+        return storedFacts.contains(fact);
+    }
+
     /** Logs skipped data, once for each omission. */
     public void logOmission(Omission omission) {
         KryoCodec.get(system).logOmission(omission);
@@ -459,7 +379,8 @@ public final class ValueCodec {
 
     /** Returns whether this node's classes now declare a field that was skipped earlier as removed. */
     public boolean isDeclaredRemoved(Omission omission) {
-        return versions.isDeclaredRemoved(omission.classId(), omission.part());
+        return versions.isDeclaredRemoved(omission.classId(), omission.part())
+                || bindings.presenceOf(omission).equals(Optional.of(JacksonVersionCheck.Presence.REMOVED));
     }
 
     /** Reads the next value, whose schemas are unknown. After a failure, the following value can still be read. */
@@ -493,39 +414,14 @@ public final class ValueCodec {
         }
     }
 
-    private static CodecException unreadable(int serializerId, @Nullable String manifest, Throwable e) {
+    static CodecException unreadable(int serializerId, @Nullable String manifest, Throwable e) {
         return new CodecException(
                 "A value of serializer " + serializerId + ", manifest \"" + manifest + "\", cannot be read: "
                         + reason(e),
                 e);
     }
 
-    /** Returns the schemas of this node's classes for all readable Kryo values in {@code input}. */
-    public ClassShapes localSchemas(Input input) throws CodecException {
-        ClassShapes found = ClassShapes.NONE;
-        while (!input.end()) {
-            int start = input.position();
-            boolean hasSchemas = input.readInt() == kryo.identifier();
-            input.setPosition(start);
-            if (hasSchemas) {
-                try {
-                    buffer.reset();
-                    append(read(input), buffer);
-                } catch (CodecException e) {
-                    log.debug(
-                            "Skipping a stored value while collecting the schemas of its classes, because this node"
-                                    + " cannot deserialize it",
-                            e);
-                }
-                found = found.and(takeSchemas());
-            } else {
-                input.setPosition(positionAfter(input, 1));
-            }
-        }
-        return found;
-    }
-
-    private Object deserialized(int serializerId, String manifest, byte[] bytes, Consumer<Omission> omissions)
+    Object deserialized(int serializerId, String manifest, byte[] bytes, Consumer<Omission> omissions)
             throws UnreadableBytesException {
         Object value = bindings.fromBinary(serializerId, manifest, bytes);
         bindings.compareVersion(

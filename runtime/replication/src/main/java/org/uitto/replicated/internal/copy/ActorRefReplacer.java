@@ -8,6 +8,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -17,6 +18,7 @@ import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.ValueDiff;
 
 /** Copies a message with other typed actor references in its fields, arrays and collections. Parts without one are shared. */
 @SuppressWarnings("ReferenceEquality") // A part without references is the identical object.
@@ -102,10 +104,13 @@ public final class ActorRefReplacer {
             return key == entry.getKey() && content == entry.getValue() ? value : Map.entry(key, content);
         }
         ClassModel model = ClassModel.of(value.getClass());
-        if (!model.builder().canBuild() && ClassModel.isJdk(value.getClass()) && CollectionViews.isView(value)) {
+        if (!model.builder().canBuild() && CollectionViews.isView(value)) {
             Object contents = CollectionViews.contentsOf(value);
             Object replaced = replaceParts(contents, least, depth);
             return replaced == contents ? value : CollectionViews.like(value, replaced);
+        }
+        if (model.kind() == ClassModel.Kind.OPAQUE && ClassModel.isCollection(value.getClass())) {
+            return replaceInOtherCollection(value, model, depth);
         }
         Fields fields = model.isObject() ? FIELDS.get(value.getClass()) : null;
         if ((fields != null && fields.highest.compareTo(least) < 0)
@@ -122,6 +127,37 @@ public final class ActorRefReplacer {
             }
         }
         return isChanged ? model.builder().withParts(value, parts) : value;
+    }
+
+    /** Handles a subclass of a collection, or one that Uitto has no copy function for. Its own fields may hold references too. */
+    private Object replaceInOtherCollection(Object value, ClassModel model, int depth) {
+        List<FieldModel> fields = ValueDiff.extendsJdkContainer(value.getClass()) ? model.fields() : List.of();
+        @Nullable Object[] elements = model.partsOf(value);
+        @Nullable
+        Object[] ofFields = fields.stream().map(field -> field.read(value)).toArray();
+        boolean hasRefElements = replaceEach(elements, i -> true, depth);
+        boolean hasRefFields = replaceEach(ofFields, i -> fields.get(i).isSerialized(), depth);
+        if (!hasRefElements && !hasRefFields) {
+            return value;
+        }
+        return model.builder()
+                .newOtherCollection(value, elements, ofFields)
+                .orElseThrow(() -> new IllegalArgumentException("The command has an actor reference in a "
+                        + value.getClass().getName()
+                        + ", which cannot be copied, so a message to it would not wait for the commit."
+                        + " Use a List, Set or Map of the JDK."));
+    }
+
+    private boolean replaceEach(@Nullable Object[] parts, IntPredicate isSearched, int depth) {
+        boolean isChanged = false;
+        for (int i = 0; i < parts.length; i++) {
+            Object part = parts[i];
+            if (part != null && isSearched.test(i)) {
+                parts[i] = replace(part, depth + 1);
+                isChanged |= parts[i] != part;
+            }
+        }
+        return isChanged;
     }
 
     private static Content contentOf(FieldModel field) {
@@ -144,7 +180,9 @@ public final class ActorRefReplacer {
 
     private static Stream<Class<?>> partsOf(Class<?> type) {
         ClassModel model = ClassModel.of(type);
-        return model.isObject() ? model.declaredClasses() : Stream.empty();
+        return model.isObject() || (ClassModel.isCollection(type) && !ClassPathIndex.isLibraryClass(type))
+                ? model.declaredClasses()
+                : Stream.empty();
     }
 
     private static boolean isRef(Class<?> type) {
@@ -155,6 +193,7 @@ public final class ActorRefReplacer {
     /** A value of an open type, such as the payload of an envelope, may be a command with a reference. */
     private static boolean isOpen(Class<?> type) {
         return OPEN_TYPES.contains(type)
+                || (ClassModel.isCollection(type) && !ClassPathIndex.isLibraryClass(type))
                 || (!Modifier.isFinal(type.getModifiers()) && !type.isSealed() && !ClassPathIndex.isLibraryClass(type));
     }
 }

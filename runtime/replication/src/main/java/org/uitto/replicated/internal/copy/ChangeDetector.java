@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.copy;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
@@ -12,11 +13,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassModel.Kind;
 import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.ValueDiff;
 
 /** Records the mutable parts of a value, to find out later which of them was changed. Transient fields are ignored. */
 @SuppressWarnings({"ReferenceEquality", "ArrayRecordComponent"}) // Parts are compared by identity.
@@ -128,6 +131,14 @@ public final class ChangeDetector {
             return new Object[] {model.builder().shallowCopy(value)};
         }
         @Nullable Object[] parts = model.partsOf(value);
+        if (model.kind() == Kind.OPAQUE
+                && !model.serializedFields().isEmpty()
+                && ValueDiff.extendsJdkContainer(value.getClass())) {
+            return Stream.concat(
+                            Arrays.stream(parts),
+                            model.serializedFields().stream().map(field -> field.read(value)))
+                    .toArray();
+        }
         return model.kind() == Kind.OPAQUE && parts.length == 0
                 ? new Object[] {value.hashCode(), value.toString()}
                 : parts;

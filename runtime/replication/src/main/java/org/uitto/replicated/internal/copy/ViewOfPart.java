@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,6 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.Formerly;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassModel.Kind;
 import org.uitto.kryo.internal.DeclaredType;
@@ -36,6 +38,86 @@ import org.uitto.kryo.internal.FieldModel;
  * @param viewed the place of the mutable collection
  */
 public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
+    /** The elements that {@link #findDeclared} visits although their types suggest no view. */
+    private static final int FREE_ELEMENTS = 32;
+
+    private record Place(
+            Object value, DeclaredType type, @Nullable FieldModel holder) {}
+
+    /** Returns the names of the two fields, and the kind of the collection. */
+    public String toText() {
+        return holder.qualifiedName() + " "
+                + (viewed.holder() == null ? "." : viewed.holder().qualifiedName()) + " "
+                + (Map.class.isAssignableFrom(viewed.type()) ? "map" : "collection");
+    }
+
+    /** Reads the result of {@link #toText}; empty if the field of the view no longer exists. */
+    public static Optional<ViewOfPart> ofText(String text, ClassLoader loader) {
+        String[] words = text.split(" ", 3);
+        return fieldNamed(words[0], loader)
+                .map(holder -> new ViewOfPart(
+                        holder,
+                        new FieldLocation(
+                                fieldNamed(words[1], loader).orElse(null),
+                                words[2].equals("map") ? Map.class : Collection.class)));
+    }
+
+    private static Optional<FieldModel> fieldNamed(String qualifiedName, ClassLoader loader) {
+        int dot = qualifiedName.lastIndexOf('.');
+        String name = qualifiedName.substring(dot + 1);
+        try {
+            return ClassModel.of(Class.forName(qualifiedName.substring(0, dot), false, loader))
+                    .serializedFields()
+                    .stream()
+                    .filter(field -> field.name().equals(name)
+                            || Stream.ofNullable(field.field().getAnnotation(Formerly.class))
+                                    .anyMatch(former -> List.of(former.value()).contains(name)))
+                    .findFirst();
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Finds views without a copy. It enters a large collection only if its {@linkplain SharingAnalysis#mayPairInElements declaration} has room for one. */
+    public static Set<ViewOfPart> findDeclared(Object state, DeclaredType type) {
+        IdentityHashMap<Object, FieldModel> views = new IdentityHashMap<>(4);
+        IdentityHashMap<Object, @Nullable FieldModel> mutable = new IdentityHashMap<>(4);
+        Deque<Place> open = new ArrayDeque<>(List.of(new Place(state, type, null)));
+        int allowance = FREE_ELEMENTS;
+        for (Place place = open.poll(); place != null; place = open.poll()) {
+            Object value = place.value;
+            ClassModel model = ClassModel.of(value.getClass());
+            if (model.kind() == Kind.VALUE || model.kind() == Kind.FLAT || mutable.containsKey(value)) {
+                continue;
+            } else if (model.isMutable()) {
+                mutable.put(value, place.holder);
+            }
+            if (!model.isObject()) {
+                if (place.holder != null && CollectionViews.isView(value)) {
+                    views.put(value, place.holder);
+                }
+                int size = ClassModel.isCollection(value.getClass())
+                        ? sizeOf(value)
+                        : value instanceof Optional ? 0 : Integer.MAX_VALUE;
+                if (place.type.hasImmutableElements()
+                        || (size > allowance
+                                && !SharingAnalysis.mayPairInElements(type, state.getClass(), place.type))) {
+                    continue;
+                }
+                allowance -= Math.min(size, allowance);
+            }
+            @Nullable Object[] parts = model.partsOf(value);
+            for (int i = 0; i < parts.length; i++) {
+                Object part = parts[i];
+                DeclaredType declared = model.typeAt(i, value, place.type);
+                if (part != null && !model.isCacheAt(i) && !declared.isImmutable()) {
+                    open.add(new Place(part, declared, model.isObject() ? model.fieldAt(i) : place.holder));
+                }
+            }
+        }
+        return views.isEmpty() ? Set.of() : find(views, mutable.keySet(), mutable::get);
+    }
+
     /** Returns the objects that {@link #holder} has anywhere in {@code state}, compared by identity. */
     public Set<Object> valuesIn(Object state) {
         Set<Object> found = identitySet();

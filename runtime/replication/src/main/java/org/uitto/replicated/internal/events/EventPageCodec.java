@@ -12,6 +12,7 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.codec.ValueVersions;
 import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
 import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.session.CommandEntry;
@@ -95,7 +96,7 @@ final class EventPageCodec {
                 int eventBytes = endOfOwnEvents() - begin;
                 entry.setBuffer(array, begin, eventBytes);
                 if (!hasLoggedSchemas) {
-                    schemas = schemas.and(codec.localSchemas(entry));
+                    schemas = schemas.and(new ValueVersions(codec).localSchemas(entry));
                 }
                 isFull = eventBytes > 0 && !fits(eventBytes);
                 if (eventBytes > 0 && !isFull) {

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.uitto.history.EventPage;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.codec.ValueVersions;
 
 /**
  * The classes of which a replica's log and retained events have other versions. The replica reports those that it applies. The events before
@@ -62,7 +63,7 @@ public final class EventVersions {
     private void check(EventPage page) throws CodecException {
         EventPageCodec.read(page, codec, (index, timeMillis, input, end, schemas) -> {
             while (input.position() < end) {
-                codec.otherVersions(input, schemas).forEach(name -> add(name, index));
+                new ValueVersions(codec).otherVersions(input, schemas).forEach(name -> add(name, index));
             }
         });
     }

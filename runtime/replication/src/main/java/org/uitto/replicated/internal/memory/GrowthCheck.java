@@ -7,6 +7,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.MemoryLimitAware;
 import org.uitto.replicated.MemoryLimitExempt;
+import org.uitto.replicated.internal.codec.StateCodec;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
@@ -26,7 +27,8 @@ public record GrowthCheck(Object behavior, ActorSystem<?> system) {
         AtomicLong bytes = new AtomicLong();
         if (state != null) {
             try {
-                new ValueCodec(system).writeChunked(state, true, chunk -> bytes.addAndGet(chunk.length()));
+                new StateCodec(new ValueCodec(system))
+                        .writeChunked(state, true, chunk -> bytes.addAndGet(chunk.length()));
             } catch (CodecException e) {
                 throw new IllegalStateException("Cannot serialize the state: " + e.getMessage(), e);
             }

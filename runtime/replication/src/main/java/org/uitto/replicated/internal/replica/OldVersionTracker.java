@@ -17,6 +17,7 @@ import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.log.LogPosition;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.OldVersions.Use;
@@ -134,6 +135,9 @@ final class OldVersionTracker implements VersionObserver {
         StateStore.Versions stored = applied.storeVersions();
         boolean hasOldStates = !replacedAtIndex.isEmpty() || !stored.onDisk().isEmpty();
         boolean hasOldData = hasOldStates
+                || (classes.facts().hasOlderData()
+                        && !applied.isReplaying()
+                        && applied.codec().protocolVersion() >= ProtocolVersion.SIXTH)
                 || (!events.classNames().isEmpty() && !applied.isReplaying())
                 || (finished != null && !finished.found.isEmpty());
         boolean hasUnreadable = stored.unreadable().count() + unreadableCommands.count() > 0;

@@ -15,6 +15,7 @@ import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.OldVersions.Use;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueVersions;
 import org.uitto.replicated.internal.idempotency.StoredReplies;
 import org.uitto.replicated.internal.machine.StoredValues;
 import org.uitto.replicated.internal.machine.UnreadableValues;
@@ -120,7 +121,7 @@ final class StoredValueCheck {
         add(classNames, place);
         if (!classNames.isEmpty() && place != Place.REPLIES) {
             try {
-                value.value(kryo, new VersionDifferences<>());
+                value.value(kryo, VersionDifferences.ofUnconverted());
             } catch (KryoSerializationException e) {
                 unreadable = unreadable.plus("Command " + value.className(kryo) + ": " + e.getMessage());
             }
@@ -129,7 +130,7 @@ final class StoredValueCheck {
     }
 
     private int checkReply(byte[] reply) {
-        add(codec.otherVersions(reply), Place.REPLIES);
+        add(new ValueVersions(codec).otherVersions(reply), Place.REPLIES);
         return reply.length;
     }
 

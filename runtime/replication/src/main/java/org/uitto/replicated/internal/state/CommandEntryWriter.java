@@ -3,14 +3,18 @@ package org.uitto.replicated.internal.state;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.MessageRoom;
 import org.uitto.kryo.SizeLimit;
+import org.uitto.kryo.internal.schema.ClassFacts;
+import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Payloads;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -34,11 +38,14 @@ final class CommandEntryWriter {
     /** The schemas of the written entry, if some are not logged yet. */
     private ClassShapes newSchemas = ClassShapes.NONE;
 
+    private final ClassFacts facts;
+    private List<String> loggedFacts = List.of();
     private int keyBytes;
 
     CommandEntryWriter(ValueCodec codec, EventAndReplySizeLimits limits) {
         this.codec = codec;
         this.limits = limits;
+        this.facts = KryoCodec.get(codec.system()).versions().facts();
         this.maxEntryBytes = KryoCodec.get(codec.system()).limits().maxMessageBytes() - MessageRoom.HEADER_BYTES;
     }
 
@@ -105,6 +112,7 @@ final class CommandEntryWriter {
 
     /** Adds the written entry, whose header is {@code written}, to {@code proposals}, and returns its size. */
     int propose(CommandEntry written, Payloads.Builder proposals) {
+        proposeFacts(proposals);
         if (!newSchemas.isEmpty()) {
             loggedSchemas = loggedSchemas.and(newSchemas);
             if (written.reply().isEmpty()) {
@@ -119,5 +127,26 @@ final class CommandEntryWriter {
         proposals.add(EntryKind.EVENTS, entry.getBuffer(), 0, lengthBytes);
         BufferTrimmer.reset(entry);
         return lengthBytes;
+    }
+
+    /** Logs the facts that the group lacks. One that exceeds the size of an event is kept only by snapshots. */
+    @SuppressWarnings("ReferenceEquality") // The list is identical until the facts change.
+    private void proposeFacts(Payloads.Builder proposals) {
+        List<String> all = facts.all();
+        if (all == loggedFacts || codec.protocolVersion() < ProtocolVersion.SIXTH) {
+            return;
+        }
+        Set<String> logged = Set.copyOf(loggedFacts);
+        for (String fact : all) {
+            if (ClassFacts.isLogged(fact) && !logged.contains(fact) && !codec.hasStored(fact)) {
+                byte[] body = EntryMetadata.NONE
+                        .with(EntryMetadata.CLASS_VERSIONS, ClassVersions.toBytes(List.of(fact)))
+                        .toBytes();
+                if (body.length <= limits.events().maxBytes()) {
+                    proposals.add(EntryKind.NO_OP, body);
+                }
+            }
+        }
+        loggedFacts = all;
     }
 }

@@ -318,6 +318,7 @@ public final class CommittedState<Event, State> {
                     applyPending();
                     schemas = schemas.and(reader.schemasIn(array, offset, length));
                     if (length > 0) {
+                        codec.restoreVersions(LogEventReader.metadata(array, offset, length), true);
                         correctedTimeIn(LogEventReader.metadata(array, offset, length))
                                 .ifPresent(sessions::setTimeBack);
                     }
@@ -508,6 +509,7 @@ public final class CommittedState<Event, State> {
         isOpening = false;
         sessions = snapshot.sessions();
         EntryMetadata metadata = snapshot.metadata();
+        codec.restoreVersions(metadata, true);
         metadata.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);
         // A snapshot from Uitto 0.2 has no lineage; the one that was applied here describes a prefix of it.
         lineage =

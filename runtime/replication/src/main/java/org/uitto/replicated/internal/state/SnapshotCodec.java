@@ -23,9 +23,10 @@ import org.uitto.log.SnapshotChecksum;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.log.store.SnapshotDraft;
 import org.uitto.log.store.internal.ManifestPrefix;
+import org.uitto.replicated.internal.codec.StateCodec;
+import org.uitto.replicated.internal.codec.StateCodec.WrittenBy;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.codec.ValueCodec.WrittenBy;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
@@ -40,9 +41,11 @@ final class SnapshotCodec {
     private static final int HEADER_BUFFER_BYTES = 4 << 10;
 
     private final ValueCodec codec;
+    private final StateCodec states;
 
     SnapshotCodec(ValueCodec codec) {
         this.codec = codec;
+        this.states = new StateCodec(codec);
     }
 
     /** The content of a snapshot. It never changes, so another thread can write it. */
@@ -69,7 +72,7 @@ final class SnapshotCodec {
             throws CodecException {
         int headerBytes = header(content, 0).length;
         draft.leaveRoom(headerBytes);
-        ClassShapes schemas = codec.writeChunked(content.state(), isOfAnySize, draft::add);
+        ClassShapes schemas = states.writeChunked(content.state(), isOfAnySize, draft::add);
         codec.requireStorable(schemas);
         for (ClassShapes stored : schemasOnDisk(content.state())) {
             codec.requireStorable(stored);
@@ -91,7 +94,7 @@ final class SnapshotCodec {
      */
     String checksum(Content content) throws CodecException {
         SnapshotChecksum sum = new SnapshotChecksum();
-        CanonicalForm.of(() -> codec.writeChunked(content.state(), true, chunk -> sum.add(chunk.getByteBuffers())));
+        CanonicalForm.of(() -> states.writeChunked(content.state(), true, chunk -> sum.add(chunk.getByteBuffers())));
         return String.format(Locale.ROOT, "%08x", sum.checksumWithPrefix(header(content, sum.lengthBytes())));
     }
 
@@ -110,7 +113,7 @@ final class SnapshotCodec {
     }
 
     private byte[] header(Content content, long stateBytes) throws CodecException {
-        WrittenBy writer = codec.writerOf(content.state());
+        WrittenBy writer = states.writerOf(content.state());
         Output header = new Output(content.sessions().length + 64, -1);
         content.manifest().ifPresent(manifest -> header.writeBytes(manifest.toPrefix()));
         header.writeBytes(content.sessions());
@@ -204,6 +207,6 @@ final class SnapshotCodec {
         opened.metadata().get(EntryMetadata.CLASS_VERSIONS).ifPresent(versions()::restore);
         byte[] schemas = opened.metadata().get(EntryMetadata.CLASS_SCHEMAS).orElse(new byte[0]);
         ClassShapes writtenAs = codec.readSchemas(schemas, 0, schemas.length);
-        return codec.readChunked(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);
+        return states.readChunked(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);
     }
 }

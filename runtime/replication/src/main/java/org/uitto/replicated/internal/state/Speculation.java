@@ -62,6 +62,7 @@ final class Speculation<Event, State> {
                 timeMillis = Math.max(
                         timeMillis, SessionEntry.read(array, offset, length).timeMillis());
             case NO_OP -> {
+                reader.codec.restoreVersions(LogEventReader.metadata(array, offset, length), false);
                 schemas = schemas.and(reader.schemasIn(array, offset, length));
                 lineage = LogEventReader.lineageAfter(lineage, schemas.term(), index, array, offset, length);
             }

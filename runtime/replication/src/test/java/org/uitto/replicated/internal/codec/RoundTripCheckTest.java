@@ -286,7 +286,10 @@ final class RoundTripCheckTest {
                 arguments(new RoundTripCheckTest().new Inner(), "Inner is an inner", "static nested class"),
                 arguments(lambda, "content of", "use a named class"),
                 arguments(new TreeSet<>(Comparator.comparing(String::length)), "content of", "use a named class"),
-                arguments(after(new OwnedList(), list -> list.owner = "a"), "Box.content.owner", "Use a record"),
+                arguments(
+                        after(new OwnedList(), list -> list.owner = "a"),
+                        "OwnedList.owner, a becomes null",
+                        "Use a record"),
                 arguments(after(new Ring(), ring -> ring.capacity = 3), "its field capacity", "Use a record"),
                 arguments(new Cents(1), "Box.content.amount, 100 becomes 10000", "pass it on unchanged"),
                 arguments(Set.of(new PackagePrivate(1)), "PackagePrivate is not found again", "equals and hashCode"),

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.uitto.kryo.internal.ClassModel;
@@ -53,14 +55,47 @@ record FieldClasses(Class<?> owner, Predicate<Class<?>> hasSchema) {
         return problems;
     }
 
+    /** Returns the names of the classes that {@code description} lists for a field, with dots for nested classes, and without arrays. */
+    static Stream<String> namesIn(String description, String field) {
+        return Stream.of(description.split(",", 0))
+                .filter(entry -> entry.startsWith(field + "=") || entry.startsWith(field + "["))
+                .map(entry -> plainName(entry.substring(entry.indexOf('=') + 1)));
+    }
+
+    static String plainName(String className) {
+        return className.replaceAll("^\\[+L|;$|\\[]", "").replace('$', '.');
+    }
+
+    /** Returns the classes that the keys of the maps in a field consist of. */
+    Set<Class<?>> keyClassesOf(String field) {
+        Map<String, Class<?>> declarations = declarations();
+        List<Class<?>> keys = new ArrayList<>();
+        declarations.forEach((place, type) -> {
+            if ((place.equals(field) || place.startsWith(field + "[")) && isMap(type)) {
+                declarations.keySet().stream()
+                        .filter(inner -> inner.startsWith(place + "[1/2]"))
+                        .map(declarations::get)
+                        .forEach(keys::add);
+            }
+        });
+        return keys.stream()
+                .flatMap(key -> StoredClasses.of(key, hasSchema).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isMap(Class<?> type) {
+        return Map.class.isAssignableFrom(type)
+                || (ClassPathIndex.isLibraryClass(type) && type.getSimpleName().endsWith("Map"));
+    }
+
     private boolean holds(Class<?> present, Class<?> old) {
         return present.isAssignableFrom(old) || (hasSchema.test(present) && hasSchema.test(old));
     }
 
     private static Stream<Class<?>> valueClassesOf(Class<?> type) {
         return type.isSealed() && !ClassPathIndex.isLibraryClass(type)
-                ? Stream.concat(Stream.of(type), StoredClasses.subtypesOf(type).stream())
-                        .filter(StoredClasses::isConcrete)
+                ? Stream.concat(Stream.of(type), ClassModel.subtypesOf(type).stream())
+                        .filter(ClassModel::isConcrete)
                 : Stream.of(type);
     }
 

@@ -1,9 +1,6 @@
 package org.uitto.testkit.internal.released;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigValueFactory;
 import java.io.NotSerializableException;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +10,8 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.uitto.kryo.internal.jackson.JacksonMapper;
+import org.uitto.kryo.internal.jackson.JacksonObject;
+import org.uitto.kryo.internal.jackson.JacksonStructure;
 import scala.collection.immutable.List$;
 import scala.reflect.ClassTag$;
 
@@ -26,8 +25,7 @@ record JacksonSchemas(ExtendedActorSystem system) {
                 .map(mapper -> "jackson " + type.getName() + "#"
                         + versionOf(migrationOf(mapper, type.getName()), "currentVersion")
                         + " " + mapper.serializer().identifier() + " "
-                        + ConfigValueFactory.fromAnyRef(new JacksonStructure(mapper).describe(type))
-                                .render(ConfigRenderOptions.concise()));
+                        + new JacksonStructure(mapper).describe(type));
     }
 
     private Optional<JacksonMapper> mapperOf(Class<?> type) {
@@ -74,13 +72,13 @@ record JacksonSchemas(ExtendedActorSystem system) {
                     name
                             + " is no longer bound to Jackson, which therefore refuses it. List it in pekko.serialization.jackson.allowed-class-prefix.");
         }
-        Object structure =
-                ConfigFactory.parseString("structure = " + line.group(4)).getAnyRef("structure");
-        List<String> differences = isMigrated ? List.of() : new JacksonStructure(mapper).differences(structure, type);
+
+        List<String> differences =
+                isMigrated ? List.of() : new JacksonStructure(mapper).differences(line.group(4), type);
         return differences.isEmpty()
                 ? Optional.empty()
-                : Optional.of(String.join("; ", differences.stream().distinct().toList())
-                        + ". Declare an old name with @JsonAlias, and a removed property with @JsonIgnoreProperties; or "
+                : Optional.of(String.join("; ", differences)
+                        + ". Declare an old name with @JsonAlias, and a removed property with @Removed; or "
                         + migrate + " convert the data.");
     }
 

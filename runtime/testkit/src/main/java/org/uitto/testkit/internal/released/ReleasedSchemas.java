@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import com.typesafe.config.ConfigException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -116,8 +118,12 @@ public final class ReleasedSchemas {
                 problems.add("Line " + number + " cannot be checked. If it was edited, restore it: " + e.getMessage());
             }
         });
+        Set<Integer> unneeded = classesOfRemovedFields(ofKryo);
         for (Incompatibility found :
                 codec.incompatibilities(ofKryo.stream().map(KryoLine::schema).toList())) {
+            if (unneeded.contains(found.classId())) {
+                continue;
+            }
             problems.add(describe(
                     found,
                     ofKryo.stream()
@@ -127,7 +133,7 @@ public final class ReleasedSchemas {
         for (KryoLine line : ofKryo) {
             ClassSchema own = codec.describe(line.schema.id());
             if (own != null) {
-                narrowedFields(line, own).forEach(text -> problems.add("Line " + line.number + ": " + text));
+                narrowedFields(line, own, ofKryo).forEach(text -> problems.add("Line " + line.number + ": " + text));
             }
             if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
                 problems.add("Line " + line.number + ": " + line.name + " was released with version "
@@ -137,8 +143,55 @@ public final class ReleasedSchemas {
         return problems;
     }
 
+    /** Returns the ids of the deleted classes that only removed fields have held. A schema does not name those in an array or a sealed family. */
+    private Set<Integer> classesOfRemovedFields(List<KryoLine> lines) {
+        Set<Integer> found = new HashSet<>();
+        for (int before = -1; before != found.size(); ) {
+            before = found.size();
+            Set<String> skipped = new HashSet<>();
+            Set<String> read = new HashSet<>();
+            for (KryoLine line : lines) {
+                ClassSchema own = codec.describe(line.schema.id());
+                for (int i = 0;
+                        i < line.schema.parts().size() && (own != null || found.contains(line.schema.id()));
+                        i++) {
+                    boolean isRead = own != null && new FieldMatching(own, line.schema).target(i) != FieldMatching.NONE;
+                    FieldClasses.namesIn(
+                                    line.fieldClasses,
+                                    line.schema.parts().get(i).name())
+                            .forEach((isRead ? read : skipped)::add);
+                }
+            }
+            skipped.removeAll(read);
+            lines.stream()
+                    .filter(line ->
+                            !codec.knows(line.schema.id()) && skipped.contains(FieldClasses.plainName(line.name)))
+                    .forEach(line -> found.add(line.schema.id()));
+        }
+        return found;
+    }
+
+    /** Returns whether a line is of one of {@code classes}, which reads different values of it as equal ones. */
+    private boolean mergesValues(KryoLine line, Set<Class<?>> classes) {
+        ClassSchema own = codec.describe(line.schema.id());
+        if (own == null
+                || !classes.contains(
+                        Objects.requireNonNull(codec.registrations().byId(own.id()))
+                                .type())) {
+            return false;
+        }
+        ConstantNames stored = ConstantNames.in(line.schema);
+        List<String> constants = stored.formerNames().keySet().stream()
+                .flatMap(name -> ConstantNames.in(own).resolve(name, stored).stream())
+                .toList();
+        FieldMatching matching = new FieldMatching(own, line.schema);
+        return Set.copyOf(constants).size() < constants.size()
+                || IntStream.range(0, line.schema.parts().size())
+                        .anyMatch(i -> matching.target(i) == FieldMatching.NONE);
+    }
+
     /** Returns the changes of types that the comparison of the schemas does not find. */
-    private List<String> narrowedFields(KryoLine line, ClassSchema own) {
+    private List<String> narrowedFields(KryoLine line, ClassSchema own, List<KryoLine> all) {
         FieldClasses classes = fieldClassesOf(
                 Objects.requireNonNull(codec.registrations().byId(own.id())).type());
         List<String> reported = codec.incompatibilities(List.of(line.schema)).stream()
@@ -153,6 +206,13 @@ public final class ReleasedSchemas {
             if (field != null && !reported.contains(field)) {
                 problems.addAll(classes.problemsOf(
                         line.fieldClasses, line.schema.parts().get(i).name(), field));
+                Set<Class<?>> keys = classes.keyClassesOf(field);
+                all.stream()
+                        .filter(key -> mergesValues(key, keys))
+                        .forEach(key -> problems.add(
+                                "Keys of the map in " + field + " of " + line.name + " may become equal, because "
+                                        + key.name + " has lost a field or a constant since line " + key.number
+                                        + ". Keep it while such maps are stored."));
             }
         }
         return problems;

@@ -1,6 +1,5 @@
 package org.uitto.testkit.internal.released;
 
-import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -9,7 +8,6 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.DeclaredType;
-import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** Finds the classes whose values a behavior, or a value of some type, may store or send. */
@@ -19,7 +17,7 @@ final class StoredClasses {
     /** @param hasKryoSchema whether the classes of a class's fields have schemas of their own; otherwise only those of its replies do */
     static List<Class<?>> of(Class<?> root, Predicate<Class<?>> hasKryoSchema) {
         return ClassModel.reachable(List.of(root), type -> next(type, hasKryoSchema)).stream()
-                .filter(StoredClasses::isConcrete)
+                .filter(ClassModel::isConcrete)
                 .toList();
     }
 
@@ -37,30 +35,11 @@ final class StoredClasses {
                         .flatMap(field -> DeclaredType.candidatesOf(field.field()))
                         .filter(declared -> declared.raw() == ActorRef.class)
                         .flatMap(DeclaredType::classesWithBounds);
-        return Stream.concat(parts, subtypesOf(type).stream());
+        return Stream.concat(parts, ClassModel.subtypesOf(type).stream());
     }
 
     /** An application may have its classes in a package of a library. */
     private static boolean isOfApplication(Class<?> type) {
         return type.isRecord() || KryoSerializable.class.isAssignableFrom(type);
-    }
-
-    /** Returns the direct and indirect subtypes of an application's class. */
-    static List<Class<?>> subtypesOf(Class<?> type) {
-        if (type.isSealed()) {
-            return Stream.of(type.getPermittedSubclasses())
-                    .flatMap(permitted -> Stream.concat(Stream.of(permitted), subtypesOf(permitted).stream()))
-                    .toList();
-        }
-        return Modifier.isFinal(type.getModifiers())
-                ? List.of()
-                : ClassPathIndex.subtypesOf(type, type.getClassLoader());
-    }
-
-    /** Returns whether values can have exactly this class, under a name that does not change by chance. */
-    static boolean isConcrete(Class<?> type) {
-        return !type.isAnonymousClass()
-                && !type.isLocalClass()
-                && (type.isEnum() || ScalaClasses.hasConstants(type) || !Modifier.isAbstract(type.getModifiers()));
     }
 }

@@ -1,4 +1,4 @@
-package org.uitto.testkit.internal.released;
+package org.uitto.kryo.internal.jackson;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -13,7 +13,7 @@ import org.uitto.kryo.internal.Reflection;
 import org.uitto.kryo.internal.schema.FieldConversion;
 
 /** An object of Jackson, whose public methods are called by name, because Jackson is no dependency. */
-record JacksonObject(Object value) {
+public record JacksonObject(Object value) {
     /** Calls a method; empty if it returns null. */
     Optional<JacksonObject> find(String name, @Nullable Object... arguments) {
         Object[] plain = Stream.of(arguments)
@@ -37,7 +37,7 @@ record JacksonObject(Object value) {
                                 || FieldConversion.wrapperOf(types[i]).isInstance(arguments[i]));
     }
 
-    JacksonObject get(String name, @Nullable Object... arguments) {
+    public JacksonObject get(String name, @Nullable Object... arguments) {
         return find(name, arguments).orElseThrow();
     }
 

@@ -1,66 +1,96 @@
-package org.uitto.testkit.internal.released;
+package org.uitto.kryo.internal.jackson;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValueFactory;
+import java.lang.reflect.AnnotatedElement;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
-import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.Reflection;
-import org.uitto.kryo.internal.jackson.JacksonMapper;
-import org.uitto.kryo.internal.schema.FieldConversion;
 
 /**
  * Describes what an {@code ObjectMapper} writes for a class, and compares such a description with what it reads today.
  *
  * <p>A description is the name of a library's class, the list of an enum's constants, or a map from each property, subtype or kind of element to its description.
  */
-final class JacksonStructure {
-    private static final String RECURSIVE = "(recursive)";
+public final class JacksonStructure {
+    static final String RECURSIVE = "(recursive)";
+    static final String KEY = "[key]";
+    static final String VALUE = "[value]";
+    static final String UNWRAPPED = " unwrapped as ";
+
+    /** Precedes an alias, whose description is the name of its property, or a removed property, whose description is empty. */
+    static final String FORMER = "(former) ";
+
+    /** Classes that all refer to each other have a description of exponential size. */
+    private static final int MAX_OBJECTS = 20_000;
+
     private static final String ELEMENT = "[]";
     private static final String SET_ELEMENT = "[set]";
-    private static final List<Class<?>> PRIMITIVES = List.of(
-            boolean.class, char.class, byte.class, short.class, int.class, long.class, float.class, double.class);
 
-    private final JacksonObject mapper;
-    private final JacksonObject config;
+    final JacksonObject mapper;
+    final JacksonObject config;
 
-    /** The types that enclose the one that is being compared. */
-    private final Deque<Declared> compared = new ArrayDeque<>();
+    /** The properties in the descriptions so far. */
+    final Set<String> names = new TreeSet<>();
+
+    /** The aliases and the removed properties in them. */
+    final Set<String> formerNames = new TreeSet<>();
+
+    private boolean includesFormerNames;
+    private int objectCount;
 
     /**
      * A declared type.
      *
      * @param isExact whether the values have exactly this class, because it is one of the subtypes of the declared one
      */
-    private record Declared(JacksonObject javaType, boolean isExact) {
+    record Declared(JacksonObject javaType, boolean isExact) {
         Class<?> raw() {
             return (Class<?>) javaType.get("getRawClass").value();
         }
     }
 
-    JacksonStructure(JacksonMapper mapper) {
+    public JacksonStructure(JacksonMapper mapper) {
         this.mapper = new JacksonObject(mapper.mapper());
         this.config = this.mapper.get("getDeserializationConfig");
     }
 
-    Object describe(Class<?> type) {
-        return describe(declared(mapper.get("constructType", type)), new HashSet<>());
+    /** Returns the description of a class as JSON. */
+    public String describe(Class<?> type) {
+        return ConfigValueFactory.fromAnyRef(describe(declared(type), new HashSet<>()))
+                .render(ConfigRenderOptions.concise());
+    }
+
+    /** Also includes the former names, because a node may have data that is older than any description. */
+    String describeWithFormerNames(Class<?> type) {
+        includesFormerNames = true;
+        return describe(type);
+    }
+
+    /** Returns whether a description has this alias at any depth. */
+    static boolean hasAlias(String description, String name) {
+        return Pattern.compile(Pattern.quote(FORMER + name + "\":\"") + "[^\"]")
+                .matcher(description)
+                .find();
     }
 
     /** Returns the parts of a description that {@code type} would lose, change or fail to read. */
-    List<String> differences(Object stored, Class<?> type) {
-        List<String> found = new ArrayList<>();
-        compare(stored, declared(mapper.get("constructType", type)), type.getSimpleName(), found);
-        return found;
+    public List<String> differences(String stored, Class<?> type) {
+        return JacksonComparison.of(this, stored, type).all.stream()
+                .filter(each -> each.kind() != JacksonDifferences.Kind.REMOVED)
+                .map(JacksonDifferences.Difference::text)
+                .distinct()
+                .toList();
     }
 
     private Object describe(Declared type, Set<Declared> enclosing) {
@@ -74,78 +104,31 @@ final class JacksonStructure {
             return type.raw().getTypeName();
         } else if (!enclosing.add(type)) {
             return RECURSIVE;
+        } else if (++objectCount > MAX_OBJECTS) {
+            throw new IllegalStateException("The properties of a Jackson class lead to more than " + MAX_OBJECTS
+                    + " objects, among them " + type.raw().getName());
         }
         Map<String, Object> description = new TreeMap<>();
         partsOf(type, false).forEach((name, part) -> description.put(name, describe(part, enclosing)));
+        names.addAll(description.keySet());
+        if (includesFormerNames) {
+            Map<String, String> former = aliasesOf(type);
+            ignoredNamesOf(type).forEach(name -> former.putIfAbsent(name, ""));
+            former.forEach((name, present) -> description.put(FORMER + name, present));
+            formerNames.addAll(former.keySet());
+        }
         enclosing.remove(type);
         return description;
     }
 
-    private void compare(Object stored, Declared type, String path, List<String> found) {
-        if (stored instanceof List<?> constants && type.raw().isEnum()) {
-            constants.stream()
-                    .filter(each -> !isConstant(each, type))
-                    .forEach(each -> found.add(path + " has no constant " + each));
-            findReusedConstants(constants, type, path, found);
-        } else if (stored instanceof Map<?, ?> parts && !isScalar(type)) {
-            Map<String, Declared> present = partsOf(type, true);
-            compareAddedProperties(parts.keySet(), present.keySet(), type, path, found);
-            compared.push(type);
-            new TreeMap<Object, Object>(parts).forEach((key, part) -> {
-                String name = key.toString();
-                String inner = path + (name.startsWith("[") || name.startsWith("(") ? "" : ".") + name;
-                if (present.containsKey(name)) {
-                    compare(part, present.get(name), inner, found);
-                } else if (name.startsWith("[")) {
-                    found.add(path + " is no longer the same kind of collection");
-                } else if (!ignoredNamesOf(type).contains(name)) {
-                    found.add(inner + " no longer exists");
-                }
-            });
-            compared.pop();
-        } else if (stored.equals(RECURSIVE) ? !compared.contains(type) : !holds(type.raw(), stored)) {
-            found.add(path + " is now " + type.raw().getTypeName() + ", not " + stored);
-        }
-    }
-
-    /** Jackson prefers a name to an alias, so old values would go to a property that reuses the name of a renamed one. */
-    private void compareAddedProperties(
-            Set<?> stored, Set<String> present, Declared type, String path, List<String> found) {
-        if (type.javaType.is("isContainerType")) {
-            return;
-        }
-        Set<String> written = partsOf(type, false).keySet();
-        for (JacksonObject property : config.get("introspect", type.javaType).list("findProperties")) {
-            String name = property.get("getName").toString();
-            if (present.contains(name) && !stored.contains(name)) {
-                List<String> aliases =
-                        aliasesOf(property).stream().filter(stored::contains).toList();
-                aliases.stream().filter(written::contains).forEach(alias -> found.add(reusedName(path, alias, name)));
-                if (aliases.isEmpty() && property.is("isRequired") && property.is("hasConstructorParameter")) {
-                    found.add(path + "." + name + " is required, but was not stored");
-                }
-            }
-        }
-    }
-
-    private void findReusedConstants(List<?> stored, Declared type, String path, List<String> found) {
-        for (FieldModel constant : ClassModel.of(type.raw()).constants()) {
-            Stream.of(constant.field().getAnnotations())
-                    .filter(each -> each.annotationType().getSimpleName().equals("JsonAlias")
-                            && !stored.contains(constant.name()))
-                    .flatMap(each -> Stream.of(
-                            (String[]) Reflection.call(Reflection.method(each.annotationType(), "value"), each)))
-                    .filter(alias -> stored.contains(alias) && isConstant(alias, type))
-                    .filter(alias -> !mapper.get("convertValue", alias, type.raw())
-                            .get("name")
-                            .toString()
-                            .equals(constant.name()))
-                    .forEach(alias -> found.add(reusedName(path, alias, constant.name())));
-        }
-    }
-
-    private static String reusedName(String path, String name, String renamed) {
-        return path + "." + name + " needs another name, because it would get the old values of " + renamed;
+    /** Returns the name of the property of each alias. */
+    Map<String, String> aliasesOf(Declared type) {
+        Map<String, String> aliases = new TreeMap<>();
+        definitionsOf(type)
+                .forEach(property -> aliasesOf(property)
+                        .forEach(alias ->
+                                aliases.put(alias, property.get("getName").toString())));
+        return aliases;
     }
 
     private List<String> aliasesOf(JacksonObject property) {
@@ -157,6 +140,15 @@ final class JacksonStructure {
                 .toList();
     }
 
+    /** Returns Jackson's definitions of the properties that are read. */
+    List<JacksonObject> definitionsOf(Declared type) {
+        return type.javaType.is("isContainerType")
+                ? List.of()
+                : config.get("introspect", type.javaType).list("findProperties").stream()
+                        .filter(property -> property.is("couldDeserialize"))
+                        .toList();
+    }
+
     /** A subtype with a logical name is written in any case, but read only if it is registered, as with {@code @JsonSubTypes}. */
     private boolean isReadableSubtype(Class<?> base, String id) {
         return config.find("findTypeDeserializer", mapper.get("constructType", base))
@@ -166,32 +158,16 @@ final class JacksonStructure {
                 .orElse(true);
     }
 
-    private boolean isConstant(Object stored, Declared type) {
-        try {
-            return mapper.find("convertValue", stored, type.raw()).isPresent();
-        } catch (IllegalStateException unknown) {
-            return false;
-        }
-    }
-
-    /** Returns whether a class holds all values of the one named {@code stored}. Jackson reads null as 0, so no primitive holds a wrapper. */
-    private static boolean holds(Class<?> type, Object stored) {
-        Class<?> to = FieldConversion.wrapperOf(type);
-        return type.getTypeName().equals(stored)
-                || PRIMITIVES.stream().anyMatch(primitive -> {
-                    Class<?> from = FieldConversion.wrapperOf(primitive);
-                    return (primitive.getName().equals(stored)
-                                    || (from.getName().equals(stored) && !type.isPrimitive()))
-                            && (from == to || FieldConversion.widens(from, to));
-                });
-    }
-
-    private static boolean isScalar(Declared type) {
+    static boolean isScalar(Declared type) {
         Class<?> raw = type.raw();
         return raw.isEnum()
                 || raw == byte[].class
                 || raw == char[].class
                 || (!type.javaType.is("isContainerType") && !raw.isRecord() && ClassPathIndex.isLibraryClass(raw));
+    }
+
+    Declared declared(Class<?> type) {
+        return declared(mapper.get("constructType", type));
     }
 
     /** An optional value, and a class with {@code @JsonValue}, are written as their content. */
@@ -210,11 +186,11 @@ final class JacksonStructure {
     }
 
     /** @param isReading whether to include the names that are only read */
-    private Map<String, Declared> partsOf(Declared type, boolean isReading) {
+    Map<String, Declared> partsOf(Declared type, boolean isReading) {
         if (type.javaType.is("isContainerType")) {
             Declared content = declared(type.javaType.get("getContentType"));
             if (type.javaType.is("isMapLikeType")) {
-                return Map.of("[key]", declared(type.javaType.get("getKeyType")), "[value]", content);
+                return Map.of(KEY, declared(type.javaType.get("getKeyType")), VALUE, content);
             } else if (Set.class.isAssignableFrom(type.raw())
                     || scala.collection.Set.class.isAssignableFrom(type.raw())) {
                 return Map.of(SET_ELEMENT, content);
@@ -232,8 +208,8 @@ final class JacksonStructure {
         Map<String, Declared> subtypes = new HashMap<>();
         String property =
                 typeSerializer.find("getPropertyName").map(name -> name + "=").orElse("");
-        Stream.concat(Stream.of(base), StoredClasses.subtypesOf(base).stream())
-                .filter(StoredClasses::isConcrete)
+        Stream.concat(Stream.of(base), ClassModel.subtypesOf(base).stream())
+                .filter(ClassModel::isConcrete)
                 .forEach(subtype -> {
                     String id = typeSerializer
                             .find("getTypeIdResolver")
@@ -261,7 +237,7 @@ final class JacksonStructure {
                 properties.put(
                         config.get("getAnnotationIntrospector")
                                 .find("findUnwrappingNameTransformer", property.get("getPrimaryMember"))
-                                .map(names -> "(" + name + " unwrapped as " + names.get("transform", "*") + ")")
+                                .map(names -> "(" + name + UNWRAPPED + names.get("transform", "*") + ")")
                                 .orElse(name),
                         declared);
                 if (isReading) {
@@ -272,12 +248,27 @@ final class JacksonStructure {
         if (type.raw().isRecord()) { // Its constructor has a parameter even for an ignored component.
             bean.list("getIgnoredPropertyNames").forEach(name -> properties.remove(name.toString()));
         }
-        ignoredNamesOf(type).forEach(properties::remove);
+        ignoredByJackson(type).forEach(properties::remove);
         return properties;
     }
 
+    /** Returns the properties that are declared as removed. */
+    List<String> ignoredNamesOf(Declared type) {
+        return Stream.concat(ignoredByJackson(type).stream(), namesIn(type.raw(), "org.uitto.kryo.Removed").stream())
+                .toList();
+    }
+
+    /** Returns the value of an annotation whose package this one must not depend on. */
+    static List<String> namesIn(AnnotatedElement element, String annotation) {
+        return Stream.of(element.getAnnotations())
+                .filter(each -> each.annotationType().getName().equals(annotation))
+                .flatMap(each ->
+                        Stream.of((String[]) Reflection.call(Reflection.method(each.annotationType(), "value"), each)))
+                .toList();
+    }
+
     /** Returns the names in {@code @JsonIgnoreProperties}. */
-    private List<String> ignoredNamesOf(Declared type) {
+    private List<String> ignoredByJackson(Declared type) {
         JacksonObject annotations =
                 config.get("introspectClassAnnotations", type.javaType).get("getClassInfo");
         return config.find("getDefaultPropertyIgnorals", type.raw(), annotations).stream()

@@ -1,0 +1,154 @@
+package org.uitto.kryo.internal.jackson;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** How a class differs from a recorded {@link JacksonStructure}, at one place and below it. Read-only once the comparison has returned it. */
+public final class JacksonDifferences {
+    /** The defaults of the primitive types, in JSON. */
+    static final Set<String> ZEROS = Set.of("0", "0.0", "false");
+
+    /** The consequence for a value that a difference affects. */
+    public enum Kind {
+        /** Refused, because it would lose or change data. */
+        CHANGED,
+        /** Refused, because its data would get another meaning. */
+        MISREAD,
+        /** A property is skipped without being declared as removed. */
+        UNKNOWN,
+        REMOVED
+    }
+
+    /**
+     * One difference.
+     *
+     * @param path the parts that lead to it from the outermost class
+     * @param content returns the data that it concerns in a node of a {@linkplain JacksonMapper#readTree tree}
+     */
+    public record Difference(Kind kind, List<String> path, String text, Function<Object, Stream<?>> content) {
+        public String property() {
+            return path.get(path.size() - 1);
+        }
+    }
+
+    final List<Difference> own = new ArrayList<>();
+
+    /** A part of a recursive class leads back to an enclosing instance. */
+    final Map<String, JacksonDifferences> parts = new LinkedHashMap<>();
+
+    /** Those of the whole class; shared by all places. */
+    final List<Difference> all;
+
+    JacksonDifferences(List<Difference> all) {
+        this.all = all;
+    }
+
+    void add(Kind kind, List<String> path, String text, Function<Object, Stream<?>> content) {
+        Difference difference = new Difference(kind, path, text, content);
+        own.add(difference);
+        all.add(difference);
+    }
+
+    /** Returns the differences that affect the tree {@code stored}, which the class writes again as {@code rewritten}. */
+    List<Difference> affecting(@Nullable Object stored, Supplier<@Nullable Object> rewritten) {
+        Map<Difference, Map<Object, Integer>> lost = new LinkedHashMap<>();
+        count(stored, 1, lost);
+        if (!lost.isEmpty()) {
+            count(rewritten.get(), -1, lost);
+        }
+        lost.values().removeIf(counts -> counts.values().stream().noneMatch(count -> count > 0));
+        return List.copyOf(lost.keySet());
+    }
+
+    private void count(@Nullable Object node, int step, Map<Difference, Map<Object, Integer>> counts) {
+        for (Difference difference : own) {
+            if (step > 0 || difference.kind != Kind.MISREAD) {
+                difference
+                        .content
+                        .apply(node == null ? "null" : node)
+                        .forEach(data -> counts.computeIfAbsent(difference, any -> new HashMap<>())
+                                .merge(data, step, Integer::sum));
+            }
+        }
+        parts.forEach((name, part) -> select(node, name).forEach(inner -> part.count(inner, step, counts)));
+    }
+
+    /** Returns the nodes of a part of {@code node}. */
+    static Collection<?> select(@Nullable Object node, String part) {
+        if (part.startsWith("(") && !part.contains(JacksonStructure.UNWRAPPED)) {
+            int start = part.indexOf('=');
+            return ofSubtype(
+                    node,
+                    part.substring(1, Math.max(1, start)),
+                    part.substring(Math.max(0, start) + 1, part.length() - 1));
+        } else if (node instanceof Map<?, ?> map) {
+            return switch (part) {
+                case JacksonStructure.KEY -> map.keySet();
+                case JacksonStructure.VALUE -> map.values();
+                default ->
+                    part.startsWith("(")
+                            ? List.of(unwrapped(map, part))
+                            : map.containsKey(part) ? Collections.singleton(map.get(part)) : List.of();
+            };
+        }
+        return node instanceof List<?> elements && part.startsWith("[") ? elements : List.of();
+    }
+
+    /** The id is a property, the only key of a wrapper, or the first element of one. An object without an id may have any subtype. */
+    private static Collection<?> ofSubtype(@Nullable Object node, String property, String id) {
+        if (node instanceof Map<?, ?> map) {
+            return property.isEmpty() && map.containsKey(id)
+                    ? Collections.singleton(map.get(id))
+                    : !map.containsKey(property) || textOf(map.get(property)).equals(id) ? List.of(map) : List.of();
+        }
+        return node instanceof List<?> pair
+                        && pair.size() == 2
+                        && textOf(pair.get(0)).equals(id)
+                ? pair.subList(1, 2)
+                : List.of();
+    }
+
+    private static Map<String, ?> unwrapped(Map<?, ?> holder, String part) {
+        String prefix = part.substring(
+                part.indexOf(JacksonStructure.UNWRAPPED) + JacksonStructure.UNWRAPPED.length(), part.lastIndexOf('*'));
+        String suffix = part.substring(part.lastIndexOf('*') + 1, part.length() - 1);
+        Map<String, Object> properties = new HashMap<>();
+        holder.forEach((key, value) -> {
+            String name = key.toString();
+            if (name.startsWith(prefix) && name.substring(prefix.length()).endsWith(suffix)) {
+                properties.put(name.substring(prefix.length(), name.length() - suffix.length()), value);
+            }
+        });
+        return properties;
+    }
+
+    /** Returns the single values in a node, at any depth. */
+    static Stream<String> valuesIn(@Nullable Object node) {
+        Object content = node instanceof Map<?, ?> map ? map.values() : node;
+        return content instanceof Collection<?> items
+                ? items.stream().flatMap(JacksonDifferences::valuesIn)
+                : Stream.of(textOf(node));
+    }
+
+    /** Returns the same text for a number of any type, and for a string with it. */
+    static String textOf(@Nullable Object node) {
+        String text = String.valueOf(node);
+        if (text.length() > 1 && text.startsWith("\"")) {
+            return text.substring(1, text.length() - 1);
+        }
+        return text.matches("-?\\d+\\.\\d+(E[-+]?\\d{1,3})?")
+                ? new BigDecimal(text).stripTrailingZeros().toPlainString()
+                : text;
+    }
+}

@@ -1,0 +1,245 @@
+package org.uitto.kryo.internal.jackson;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.uitto.kryo.internal.jackson.JacksonDifferences.Difference;
+import org.uitto.kryo.internal.jackson.JacksonDifferences.Kind;
+import org.uitto.kryo.internal.schema.ClassFacts;
+import org.uitto.kryo.internal.schema.ClassVersions;
+
+/**
+ * Records the structure of each Jackson class among the {@link ClassFacts}, and checks stored values against the structures that other releases
+ * have recorded under the same manifest. A value is parsed only if such a structure has something that the class lacks. Thread-safe.
+ */
+@SuppressWarnings("ReferenceEquality") // The list of facts is identical until they change.
+public final class JacksonVersionCheck {
+    private static final String SEPARATOR = "\n";
+
+    /** What the classes of this node have made of a property. */
+    public enum Presence {
+        PRESENT,
+        REMOVED,
+        UNKNOWN
+    }
+
+    /** A property whose values this node does not keep; {@link #presenceOf} resolves its key in any release. */
+    public record Skipped(String key, String text) {}
+
+    private final ClassVersions versions;
+    private final ClassFacts facts;
+    private final Map<Class<?>, Optional<LocalClass>> classes = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> names = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> formerNames = new ConcurrentHashMap<>();
+
+    public JacksonVersionCheck(ClassVersions versions) {
+        this.versions = versions;
+        this.facts = versions.facts();
+    }
+
+    private record Comparison(List<String> facts, List<JacksonDifferences> differences) {}
+
+    private final class LocalClass {
+        final JacksonMapper mapper;
+        final Class<?> type;
+        final String manifest;
+        final String prefix;
+        final Map<String, JacksonDifferences> byDescription = new ConcurrentHashMap<>();
+
+        /** Empty until the facts are needed, or if it cannot be determined. */
+        volatile String description = "";
+
+        volatile @Nullable Comparison latest;
+
+        LocalClass(JacksonMapper mapper, Object value) {
+            this.mapper = mapper;
+            this.type = value.getClass();
+            this.manifest = Serializers.manifestFor(mapper.serializer(), value);
+            this.prefix = type.getName() + SEPARATOR + JacksonMigrations.versionIn(manifest) + SEPARATOR;
+        }
+
+        void describe() {
+            try {
+                JacksonStructure structure = new JacksonStructure(mapper);
+                description = structure.describeWithFormerNames(type);
+                names.computeIfAbsent(manifest, any -> new ConcurrentSkipListSet<>())
+                        .addAll(structure.names);
+                formerNames
+                        .computeIfAbsent(manifest, any -> new ConcurrentSkipListSet<>())
+                        .addAll(structure.formerNames);
+                facts.add(ClassFacts.Kind.JACKSON_STRUCTURE, prefix + description);
+            } catch (RuntimeException | LinkageError e) {
+                LoggerFactory.getLogger(JacksonVersionCheck.class)
+                        .warn(
+                                "Cannot determine the Jackson properties of {}, so this node does not check its changes. Test them with samples; see docs/reference/class-changes.md.",
+                                type.getName(),
+                                e);
+            }
+        }
+
+        List<String> recorded() {
+            var unused = facts.all(); // Describes the class.
+            List<String> all = facts.find(ClassFacts.Kind.JACKSON_STRUCTURE, prefix);
+            return description.isEmpty() ? List.of() : all;
+        }
+
+        JacksonDifferences compare(String other) {
+            return byDescription.computeIfAbsent(
+                    other,
+                    any -> other.equals(description)
+                            ? new JacksonDifferences(List.of())
+                            : JacksonComparison.of(new JacksonStructure(mapper), other, type));
+        }
+
+        List<JacksonDifferences> differences() {
+            List<String> known = facts.all();
+            Comparison comparison = latest;
+            if (comparison == null || comparison.facts != known) {
+                List<String> recorded = recorded();
+                if (recorded.size() == 1) {
+                    facts.addForStoredData(ClassFacts.Kind.JACKSON_STRUCTURE, prefix + description);
+                }
+                comparison = new Comparison(
+                        known,
+                        recorded.stream()
+                                .map(this::compare)
+                                .filter(each -> !each.all.isEmpty())
+                                .toList());
+                latest = comparison;
+            }
+            return comparison.differences;
+        }
+
+        Skipped skipped(Difference difference) {
+            return new Skipped(
+                    prefix + String.join(SEPARATOR, difference.path()),
+                    String.join(".", difference.path()) + " of " + type.getName());
+        }
+    }
+
+    /** Records the class of {@code value}, if its serializer is Jackson's. */
+    public void add(Serializer serializer, Object value) {
+        var unused = classOf(serializer, value);
+    }
+
+    private Optional<LocalClass> classOf(Serializer serializer, Object value) {
+        Optional<LocalClass> known = classes.get(value.getClass());
+        return known != null
+                ? known
+                : classes.computeIfAbsent(value.getClass(), type -> {
+                    Optional<LocalClass> added =
+                            JacksonMapper.of(serializer).map(mapper -> new LocalClass(mapper, value));
+                    added.ifPresent(local -> facts.defer(local::describe));
+                    return added;
+                });
+    }
+
+    /**
+     * Checks a {@code value} that was read from {@code bytes} without a migration.
+     *
+     * @param own the serializer that {@code writer} uses
+     * @return why it is refused
+     */
+    public Optional<String> check(
+            Object value,
+            byte[] bytes,
+            JacksonMigrations.Format stored,
+            Serializer own,
+            Function<Object, byte[]> writer,
+            boolean mayBeUnconverted,
+            Consumer<Skipped> skipped) {
+        LocalClass local = classOf(own, value).orElse(null);
+        if (local == null
+                || !local.manifest.equals(stored.manifest())
+                || local.differences().isEmpty()) {
+            return Optional.empty();
+        }
+        Object tree = JacksonMapper.of(stored.serializer())
+                .map(mapper -> mapper.readTree(bytes))
+                .orElse(List.of());
+        List<Difference> found = local.differences().stream()
+                .flatMap(each -> each.affecting(tree, () -> local.mapper.readTree(writer.apply(value))).stream())
+                .toList();
+        List<String> refused = found.stream()
+                .filter(each -> each.kind() == Kind.CHANGED || each.kind() == Kind.MISREAD)
+                .map(Difference::text)
+                .distinct()
+                .toList();
+        if (!refused.isEmpty()) {
+            return Optional.of(String.join("; ", refused)
+                    + ". Declare an old name with @JsonAlias, and a removed property with @Removed; or let a JacksonMigration for "
+                    + local.type.getName()
+                    + " with a higher currentVersion convert the data. If the data is newer, update this node.");
+        }
+        found.stream()
+                .filter(each -> each.kind() == Kind.UNKNOWN)
+                .map(local::skipped)
+                .forEach(skipped);
+        return found.stream()
+                .filter(each -> mayBeUnconverted
+                        && each.kind() == Kind.REMOVED
+                        && versions.isMigrationInput(local.manifest, each.property()))
+                .findFirst()
+                .map(each -> "In an earlier release, the code of " + local.type.getName() + " has changed such data. "
+                        + ClassVersions.remedy(each.property()));
+    }
+
+    /** Returns the properties that an earlier structure of a class has, and that this node does not write under any name. */
+    public List<Skipped> droppedFrom(Class<?> type) {
+        LocalClass local = classes.getOrDefault(type, Optional.empty()).orElse(null);
+        List<Skipped> dropped = new ArrayList<>();
+        if (local != null) {
+            List<String> recorded = local.recorded();
+            for (int i = 0; i < recorded.size(); i++) {
+                boolean isEarlier = i < recorded.indexOf(local.description);
+                local.compare(recorded.get(i)).all.stream()
+                        .filter(each -> each.kind() == Kind.REMOVED || (each.kind() == Kind.UNKNOWN && isEarlier))
+                        .filter(each ->
+                                recorded.stream().noneMatch(other -> JacksonStructure.hasAlias(other, each.property())))
+                        .map(local::skipped)
+                        .forEach(dropped::add);
+            }
+        }
+        return dropped;
+    }
+
+    Set<String> namesIn(String manifest) {
+        return names.getOrDefault(manifest, Set.of());
+    }
+
+    /** Returns the aliases and the removed properties in the class with this manifest, at any depth. One of its values must have been checked. */
+    public Set<String> formerNamesIn(String manifest) {
+        return formerNames.getOrDefault(manifest, Set.of());
+    }
+
+    /** Returns the class that a {@link Skipped#key} starts at. */
+    public static String classNameIn(String key) {
+        return key.substring(0, key.indexOf(SEPARATOR));
+    }
+
+    /** Resolves a {@link Skipped#key} in {@code type}. */
+    public static Presence presenceOf(String key, Class<?> type, JacksonMapper mapper) {
+        JacksonStructure structure = new JacksonStructure(mapper);
+        JacksonStructure.Declared place = structure.declared(type);
+        for (String name : key.lines().skip(2).toList()) {
+            JacksonStructure.Declared part = JacksonStructure.isScalar(place)
+                    ? null
+                    : structure.partsOf(place, true).get(name);
+            if (part == null) {
+                return structure.ignoredNamesOf(place).contains(name) ? Presence.REMOVED : Presence.UNKNOWN;
+            }
+            place = part;
+        }
+        return Presence.PRESENT;
+    }
+}

@@ -1,0 +1,304 @@
+package org.uitto.entity;
+
+import static org.awaitility.Awaitility.waitAtMost;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.LoopbackCluster;
+import org.uitto.Operations;
+import org.uitto.Raft;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.role.GroupStatus;
+
+/** Compiles releases of one Jackson class, and reads the data of one with the next. */
+@Tag("thorough")
+class JacksonReleasesTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final EntityTypeKey<Put> KEY = EntityTypeKey.create(Put.class, "Account");
+    private static final String CREDIT = "record Account(long credit) {}";
+
+    /** Only reads if {@code json} is empty. */
+    record Put(String json, ActorRef<String> replyTo) implements KryoSerializable {}
+
+    private final LoopbackCluster cluster = new LoopbackCluster(
+            ConfigFactory.parseString(
+                    "uitto.log.snapshot-store = uitto.snapshot-store\nuitto.comparison.interval = off"),
+            "a",
+            "b",
+            "c");
+    private final Map<String, Class<?>> compiled = new HashMap<>();
+    private final List<org.apache.pekko.actor.ActorSystem> systems = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    /** Whether the events are the states. Otherwise only snapshots have the class. */
+    private boolean storesStates = true;
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        systems.forEach(system -> system.terminate());
+    }
+
+    @Test
+    void aRenamedPropertyStopsTheRolloutUnlessItHasAnAlias() {
+        startWithCredit();
+
+        deploy("c", "record Account(long balance) {}");
+        waitAtMost(TIMEOUT).until(() -> reasons().toString(), text -> text.contains("Account.credit no longer exists"));
+
+        deploy("c", "record Account(@JsonAlias(\"credit\") long balance) {}");
+        assertEquals("Account[balance=500]", readFromCanary());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "@JsonIgnoreProperties(\"credit\")"})
+    void aCanaryWhoseSnapshotLacksAPropertyCopiesAPeerAfterItsRollback(String annotation) {
+        storesStates = false;
+        startWithCredit();
+        deploy("c", annotation + " record Account(int level) {}");
+        assertEquals("Account[level=0]", readFromCanary());
+        operations()
+                .takeSnapshot(KEY.group(), cluster.contact("c"), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+        waitAtMost(TIMEOUT)
+                .until(
+                        this::status,
+                        group -> group.log().snapshot().isPresent()
+                                && group.disk().writesUnderWay() == 0);
+
+        deploy("c", CREDIT);
+
+        assertEquals("Account[credit=500]", readFromCanary());
+    }
+
+    @Test
+    void aValueIsSkippedOrRefusedOnlyIfItLosesData() throws Exception {
+        String first = "record Account(Long limit, int fee, Map<String, List<Account>> parts) {}";
+        KryoCodec writer = release(first);
+        StoredValue plain = store(writer, first, "{'limit':1,'parts':{'a':[{'limit':2}]}}");
+        StoredValue withFee = store(writer, first, "{'limit':1,'parts':{'a':[{'limit':2,'fee':3}]}}");
+        StoredValue unlimited = store(writer, first, "{}");
+        String second = "record Account(long limit, Map<String, List<Account>> parts) {}";
+        KryoCodec reader = release(second, writer);
+
+        read(plain, reader);
+        read(withFee, release("@Removed(\"fee\") " + second, writer));
+        assertEquals(List.of(), skipped);
+        read(withFee, reader);
+        assertEquals(List.of("fee of Account"), skipped);
+        assertRefused(unlimited, reader, "limit is now long");
+    }
+
+    @Test
+    void anAliasOfDataWithoutARecordedStructureCanBeRemovedOnlyAfterTheConversion() throws Exception {
+        StoredValue old = store(release(CREDIT), CREDIT, "{'credit':500}");
+        KryoCodec second = release("record Account(@JsonAlias(\"credit\") long balance) {}");
+        StoredValue converted =
+                StoredValue.of(Objects.requireNonNull(old.rewrite(second, new HashSet<>(), new HashSet<>())));
+
+        KryoCodec third = release("record Account(long balance) {}", second);
+
+        assertRefused(old, third, "credit no longer exists");
+        assertEquals("Account[balance=500]", read(converted, third));
+        assertEquals(List.of(), third.bindings().droppedProperties(compile("record Account(long balance) {}")));
+    }
+
+    @Test
+    void unconvertedDataNeedsTheInputOfAConstructor() throws Exception {
+        StoredValue old = store(release(CREDIT), CREDIT, "{'credit':5}");
+        KryoCodec second = release("record Account(long credit, long cents) { Account { cents = 100 * credit; } }");
+        assertEquals(List.of("Account"), old.otherVersions(second));
+
+        assertRefused(
+                old, release("@Removed(\"credit\") record Account(long cents) {}", second), "Restore the field credit");
+    }
+
+    private String read(StoredValue value, KryoCodec codec) throws KryoSerializationException {
+        return value.value(codec, new VersionListener<Omission>() {
+                    @Override
+                    public void accept(Omission omission) {
+                        skipped.add(omission.text());
+                    }
+
+                    @Override
+                    public void onOtherVersion(String className, boolean isNewer) {}
+                })
+                .toString();
+    }
+
+    private static void assertRefused(StoredValue value, KryoCodec codec, String reason) {
+        String error = ""
+                + assertThrows(
+                        KryoSerializationException.class, () -> value.value(codec, VersionDifferences.ofUnconverted()));
+        assertTrue(error.contains(reason), error);
+    }
+
+    private StoredValue store(KryoCodec codec, String source, String json) throws KryoSerializationException {
+        return StoredValue.of(codec.rest(parse(json, compile(source))));
+    }
+
+    private KryoCodec release(String source, KryoCodec... earlier) {
+        var system = org.apache.pekko.actor.ActorSystem.create(
+                "release",
+                ConfigFactory.parseString("pekko.actor.serialization-bindings.Account = jackson-json"),
+                compile(source).getClassLoader());
+        systems.add(system);
+        Stream.of(earlier)
+                .forEach(each ->
+                        KryoCodec.get(system).versions().restore(each.versions().toBytes()));
+        return KryoCodec.get(system);
+    }
+
+    private Class<?> compile(String source) {
+        return compiled.computeIfAbsent(source, any -> {
+            try {
+                Path classes = Files.createTempDirectory(folder, "release");
+                Path file = Files.writeString(
+                        classes.resolve("Account.java"),
+                        "import java.util.*; import com.fasterxml.jackson.annotation.*; import org.uitto.kryo.*; "
+                                + source);
+                assertEquals(
+                        0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", file.toString()));
+                return new URLClassLoader(
+                                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())
+                        .loadClass("Account");
+            } catch (IOException | ClassNotFoundException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+    }
+
+    private static Object parse(String json, Class<?> type) {
+        try {
+            return new ObjectMapper()
+                    .disable(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .readValue(json.replace('\'', '"'), type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void startWithCredit() {
+        List.of("a", "b", "c").forEach(node -> deploy(node, CREDIT));
+        put("{'credit':500}");
+        assertEquals("Account[credit=500]", readFromCanary());
+    }
+
+    private void deploy(String node, String source) {
+        cluster.stop(node);
+        Class<?> type = compile(source);
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(type.getClassLoader());
+        try {
+            cluster.startNode(node, """
+        uitto.journal { directory = "%1$s/journal", segment-size = 1 MiB, reserve = 1 MiB }
+        uitto.snapshot-store.directory = "%1$s/snapshots"
+        pekko.actor.serialization-bindings.Account = jackson-cbor
+        """.formatted(folder.resolve(node)));
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
+        ClusterSharding.get(cluster.system(node))
+                .init(Entity.of(KEY, context -> new ReplicatedBehavior<Put, Object, Object>() {
+                    @Override
+                    protected Object emptyState() {
+                        return parse("{}", type);
+                    }
+
+                    @Override
+                    protected CommandHandler<Put, Object, Object> commandHandler() {
+                        return (state, put) -> put.json().isEmpty()
+                                ? Effect().reply(put.replyTo(), state.toString())
+                                : Effect()
+                                        .persist(storesStates ? parse(put.json(), type) : put.json())
+                                        .thenReply(put.replyTo(), Object::toString);
+                    }
+
+                    @Override
+                    protected EventHandler<Object, Object> eventHandler() {
+                        return (state, event) -> event instanceof String json ? parse(json, type) : event;
+                    }
+                }));
+    }
+
+    private String readFromCanary() {
+        waitAtMost(TIMEOUT).until(this::reasons, List::isEmpty);
+        waitAtMost(TIMEOUT).until(() -> {
+            operations()
+                    .transferLeadership(KEY.group(), Optional.of(new NodeId("c")), TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+            return status().role() == GroupStatus.Role.LEADER;
+        });
+        return put("");
+    }
+
+    private String put(String json) {
+        return ClusterSharding.get(cluster.system("a"))
+                .entityRefFor(KEY, "anna")
+                .<String>ask(replyTo -> new Put(json, replyTo), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
+
+    private List<String> reasons() {
+        return operations()
+                .readiness(Duration.ofSeconds(10))
+                .toCompletableFuture()
+                .join()
+                .reasons();
+    }
+
+    private GroupStatus status() {
+        return operations()
+                .status(KEY.group(), cluster.contact("c"), TIMEOUT)
+                .toCompletableFuture()
+                .join()
+                .group();
+    }
+
+    private Operations operations() {
+        return Raft.get(cluster.system("c")).operations();
+    }
+}

@@ -19,6 +19,7 @@ import org.uitto.replicated.internal.state.GroupClasses.Used;
  */
 public final class RemovedFields {
     private static final String CAUSE = " (declared with @Removed)";
+    private static final String JACKSON_CAUSE = " (a removed Jackson property)";
 
     private final ValueCodec codec;
     private final GroupClasses classes;
@@ -50,7 +51,7 @@ public final class RemovedFields {
 
     /** Returns whether {@code omission} is a removed field, and not one that its writer did not know. */
     public static boolean hasNamed(Omission omission) {
-        return omission.text().endsWith(CAUSE);
+        return omission.text().endsWith(CAUSE) || omission.text().endsWith(JACKSON_CAUSE);
     }
 
     /** Returns whether this release has the field or class that a snapshot lacks. */
@@ -104,10 +105,15 @@ public final class RemovedFields {
         return codec.protocolVersion() < ProtocolVersion.SIXTH
                 ? Stream.empty()
                 : used.stream()
-                        .flatMap(RemovedFields::declaredBy)
+                        .flatMap(each -> Stream.concat(declaredBy(each), droppedByJackson(each)))
                         .filter(omission -> !givenUp.contains(Field.of(omission))
                                 && !isNeeded(omission)
                                 && !mustBeRestorable(Field.of(omission)));
+    }
+
+    private Stream<Omission> droppedByJackson(Used used) {
+        return KryoCodec.get(codec.system()).bindings().droppedProperties(used.type()).stream()
+                .map(each -> new Omission(each.classId(), each.part(), each.text() + JACKSON_CAUSE));
     }
 
     private static Stream<Omission> declaredBy(Used used) {

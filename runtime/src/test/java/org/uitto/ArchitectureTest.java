@@ -50,8 +50,10 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.effect.Timer;
+import org.uitto.replicated.internal.events.CommandDigest;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
+import org.uitto.replicated.internal.events.OfflinePurge;
 import org.uitto.replicated.internal.events.PageOutline;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.messaging.MessageErasure;
@@ -285,7 +287,7 @@ class ArchitectureTest {
                 .forEach(rule -> rule.check(all));
     }
 
-    /** The exceptions are the contract of a state machine, what entities implement it with, the outlines of backups, and tracing. */
+    /** The exceptions are the contract of a state machine, what entities implement it with, the pages in backups, and tracing. */
     @ArchTest
     static final ArchRule INTERNALS_OF_REPLICATED_ACTORS_ARE_ENCAPSULATED = noClasses()
             .that()
@@ -301,6 +303,8 @@ class ArchitectureTest {
                     .and(not(resideInAPackage("org.uitto.replicated.internal.idempotency")))
                     .and(not(belongToAnyOf(
                             PageOutline.class,
+                            CommandDigest.class,
+                            OfflinePurge.class,
                             CommandTimestampReader.class,
                             HandlerRunner.class,
                             AppliedEvent.class,

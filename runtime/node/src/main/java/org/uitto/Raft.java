@@ -28,6 +28,7 @@ import org.uitto.internal.hosting.Proxies;
 import org.uitto.internal.hosting.StartupRestore;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.repair.NodeMonitor;
+import org.uitto.internal.settings.SettingException;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -402,6 +403,8 @@ public final class Raft implements Extension {
         @Override
         public Raft createExtension(ActorSystem<?> system) {
             Raft raft = InvalidSettings.rethrowing(() -> {
+                SettingException.checkLineEnds(
+                        system.settings().config(), system.dynamicAccess().classLoader());
                 NodeEnvironment environment = new ActorSystemEnvironment(system);
                 StartupRestore.run(environment);
                 return new Raft(environment);

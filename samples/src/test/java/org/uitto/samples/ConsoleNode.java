@@ -94,6 +94,10 @@ public final class ConsoleNode {
     }
 
     static ActorSystem<Void> start(Path config) {
+        return start(config, 2);
+    }
+
+    static ActorSystem<Void> start(Path config, int cartGroupCount) {
         ActorSystem<Void> system = ActorSystems.start(ActorSystems.load(config), Behaviors.empty());
         View<CartState, Line> items = View.of(
                 CART,
@@ -105,7 +109,7 @@ public final class ConsoleNode {
         AtomicBoolean knowsFaultyItem = new AtomicBoolean();
         ClusterSharding sharding = ClusterSharding.get(system);
         sharding.init(Entity.of(CART, context -> new Cart(knowsFaultyItem))
-                .withGroups(2)
+                .withGroups(cartGroupCount)
                 .withViews(items));
         sharding.init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
         sharding.init(Entity.of(Stock.KEY, context -> new Stock(new AtomicBoolean(true))));

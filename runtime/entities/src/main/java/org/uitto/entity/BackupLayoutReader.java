@@ -17,11 +17,13 @@ import org.uitto.Raft;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.internal.host.EntityEnvelopes;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.LayoutReader;
 import org.uitto.entity.internal.split.SliceReconciler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 
 /** Reads the layout of an entity type for a backup. */
 @InternalApi
@@ -32,6 +34,12 @@ public final class BackupLayoutReader implements EntityLayoutReader {
     @Override
     public CompletionStage<Layout> read(ActorSystem<?> system, String type) {
         return read(new EntityNode(system), type);
+    }
+
+    @Override
+    public Optional<EntityAddressing> addressingOf(String type) {
+        EntityTypeKey<?> key = new EntityTypeKey<>(type);
+        return Optional.of(new EntityEnvelopes(key, key.group(), 1));
     }
 
     @Override

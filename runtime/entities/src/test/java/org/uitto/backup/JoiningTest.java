@@ -168,9 +168,7 @@ class JoiningTest {
                         addVoter(cluster, node, TIMEOUT).result());
             }
             assertEquals(106, cluster.add("b", COUNTER, 100));
-            Path marker = waitAtMost(TIMEOUT)
-                    .until(() -> markersIn(backups), found -> !found.isEmpty())
-                    .get(0);
+            Path marker = markersIn(backups).get(0);
             Stream.of("c", "b", "a").forEach(cluster.nodes::stop);
 
             String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", restoring))
@@ -191,6 +189,43 @@ class JoiningTest {
             start(cluster.nodes, "a", "again", restoring);
 
             assertEquals(6, cluster.add("a", COUNTER, 1));
+        }
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSoleMemberAddsNoMemberUntilASecondRestoreWouldBeRefused(boolean hasLocation) throws IOException {
+        Path backups = folder.resolve("backups");
+        Path work = folder.resolve("work");
+        String restoring = BackedUpCluster.restoringFrom(backups, "")
+                + (hasLocation ? BackedUpCluster.to(folder.resolve("next")) : "") + "uitto.backup.work-directory = \""
+                + work + "\"\n";
+        try (BackedUpCluster cluster = new BackedUpCluster(folder, FAST_PINGS, "a", "b")) {
+            start(cluster.nodes.withJoining("b"), "a", "first", BackedUpCluster.to(backups));
+            cluster.add("a", COUNTER, 5);
+            cluster.awaitPoint("a");
+            cluster.nodes.stop("a");
+            Raft restored = Raft.get(cluster.nodes.startNode(
+                    "a", restoring + "uitto.data-directory = \"" + folder.resolve("restored") + "\""));
+            Files.move(Files.createDirectories(work), folder.resolve("former-work"));
+            Files.createFile(work); // Makes every upload fail, also for root, who may write to a read-only folder.
+            restored.start(ReplicatedActor.of(COUNTER, Counter::new));
+            start(cluster.nodes, "b", "b", "");
+            assertEquals(6, cluster.add("a", COUNTER, 1));
+
+            MembershipOutcome refused = waitAtMost(TIMEOUT)
+                    .until(
+                            () -> addVoter(cluster, "b", Duration.ofSeconds(3)),
+                            outcome -> outcome.reason().contains("would restore the old backup again"));
+            assertFalse(copyOn(cluster, "b").hasData(), refused::toString);
+
+            Files.delete(work);
+            waitAtMost(TIMEOUT).until(() -> addVoter(cluster, "b", TIMEOUT).result() == MembershipOutcome.Result.DONE);
+            Stream.of("a", "b").forEach(cluster.nodes::stop);
+            String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", restoring))
+                    .toString();
+            assertTrue(refusal.contains(hasLocation ? "has already used" : "was restored before"), refusal);
         }
     }
 

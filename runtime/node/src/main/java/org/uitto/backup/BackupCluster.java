@@ -56,6 +56,11 @@ public interface BackupCluster {
     /** Returns a commit index of {@code group} that covers everything acknowledged before this call. */
     CompletionStage<Long> committedIndex(GroupId group);
 
+    /** Returns the index of the latest erasure that the replica at {@code contact} has purged; 0 if there is none. Needs protocol version 3. */
+    default CompletionStage<Long> purgedIndex(GroupId group, String contact, Duration timeout) {
+        return CompletableFuture.completedFuture(0L);
+    }
+
     /** Returns those of the {@code unresponsive} addresses whose nodes the cluster has forgotten. */
     default CompletionStage<Set<String>> forgotten(Set<String> unresponsive, Duration timeout) {
         return CompletableFuture.completedFuture(Set.of());

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,7 @@ import org.uitto.backup.EntityLayoutReader.Layout;
 import org.uitto.backup.GroupSelector.Selection;
 import org.uitto.backup.SnapshotAndLogCopier.SnapshotPolicy;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.internal.census.Census;
 import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
@@ -135,6 +137,19 @@ final class BackupJob {
         return groups;
     }
 
+    /** Implements {@link BackupSummary#unlisted}. */
+    private List<String> unlisted(Census census) {
+        Set<String> forgotten = census.unresponsive().isEmpty()
+                ? Set.of()
+                : platform.join(backupCluster.forgotten(census.unresponsive(), request.timeout()));
+        return census.nodes().values().stream()
+                .filter(node -> !forgotten.contains(node.address()))
+                .flatMap(node -> Stream.of(Uncertainty.values())
+                        .filter(node.others()::isUnknownBecause)
+                        .map(reason -> reason.describe(node.address())))
+                .toList();
+    }
+
     private BackupLabel label(Selection groups, Optional<BackupLabel.Before> before) throws IOException {
         String cluster =
                 plan.isPresent() ? system.settings().config().getString("uitto.cluster") : clusterName(groups.copied());
@@ -146,13 +161,13 @@ final class BackupJob {
     private void writeGroupsAndFiles(BackupWriter writer, Selection first, Optional<Contents> before)
             throws IOException {
         SnapshotFileCopier files = new SnapshotFileCopier(platform, backupCluster, request.timeout(), baseFiles);
-        BackupWriter.Mark start = writer.mark();
         Cancellable renewal = files.renewLeases(system, writer);
         try {
             for (int attempt = 1; ; attempt++) {
                 Selection groups = attempt == 1
                         ? first
                         : select(plan.map(PointPlan::previous).orElse(before));
+                writer.restart(request.actors().isEmpty() ? unlisted(groups.census()) : List.of());
                 try {
                     writeConsistently(writer, groups, before);
                     reusingFiles = files.copyAll(writer);
@@ -161,7 +176,6 @@ final class BackupJob {
                     if (attempt == MAX_FILE_ATTEMPTS) {
                         throw e;
                     }
-                    writer.truncateTo(start);
                     failed.clear();
                 }
             }
@@ -338,14 +352,11 @@ final class BackupJob {
 
     private void write(BackupWriter writer, GroupId group, boolean needsSnapshot, Optional<Contents> before)
             throws IOException {
-        boolean wantsSnapshot = plan.filter(point -> point.kind() == PointPlan.Kind.WITH_SNAPSHOTS)
-                .isPresent();
-        write(
-                writer,
-                group,
-                needsSnapshot,
-                before.flatMap(contents -> contents.endingOf(group)),
-                wantsSnapshot ? SnapshotPolicy.IF_NEWER : SnapshotPolicy.NEVER);
+        SnapshotPolicy policy = plan.map(point -> point.kind() == PointPlan.Kind.WITH_SNAPSHOTS
+                        ? SnapshotPolicy.IF_NEWER
+                        : SnapshotPolicy.IF_PURGED)
+                .orElse(SnapshotPolicy.NEVER);
+        write(writer, group, needsSnapshot, before.flatMap(contents -> contents.endingOf(group)), policy);
     }
 
     private void write(

@@ -43,6 +43,8 @@ final class BackupReader {
 
         default void label(BackupLabel label) throws IOException {}
 
+        default void unlisted(List<String> reasons) {}
+
         default void group(GroupSectionHeader label) throws IOException {}
 
         default void base(SectionBase base) {}
@@ -52,6 +54,9 @@ final class BackupReader {
         default void snapshot(SnapshotInfo info) throws IOException {}
 
         default void chunk(byte[] bytes) throws IOException {}
+
+        /** Precedes {@link #endOfGroup}. */
+        default void fingerprint(LogFingerprint beforeEntries) {}
 
         default void endOfGroup(LogPosition last) throws IOException {}
 
@@ -208,6 +213,7 @@ final class BackupReader {
                 BackupLabel label = BackupLabel.ofBytes(body);
                 historyName = BackupFormat.historyName(label);
                 visitor.label(label);
+                visitor.unlisted(linesFrom(body, label.toBytes().length));
             }
             case BackupFormat.GROUP -> {
                 GroupSectionHeader label = GroupSectionHeader.ofBytes(body);
@@ -230,7 +236,9 @@ final class BackupReader {
             }
             case BackupFormat.GROUP_END -> {
                 ByteBuffer last = ByteBuffer.wrap(body);
-                visitor.endOfGroup(new LogPosition(last.getLong(), last.getLong()));
+                LogPosition position = new LogPosition(last.getLong(), last.getLong());
+                visitor.fingerprint(LogFingerprint.ofBytes(Arrays.copyOfRange(body, last.position(), body.length)));
+                visitor.endOfGroup(position);
                 groups++;
             }
             case BackupFormat.END -> {
@@ -238,9 +246,7 @@ final class BackupReader {
                     throw new IllegalArgumentException(
                             "it has " + groups + " groups, which does not match the count in its end record.");
                 }
-                visitor.missing(new String(body, Integer.BYTES, body.length - Integer.BYTES, StandardCharsets.UTF_8)
-                        .lines()
-                        .toList());
+                visitor.missing(linesFrom(body, Integer.BYTES));
                 return true;
             }
             default -> throw new IllegalArgumentException("unknown record kind " + kind + ".");
@@ -264,6 +270,12 @@ final class BackupReader {
             visitor.file(next);
         }
         return kind == BackupFormat.FILE;
+    }
+
+    private static List<String> linesFrom(byte[] body, int offset) {
+        return new String(Arrays.copyOfRange(body, offset, body.length), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
     }
 
     private void tail(byte[] body) throws IOException {

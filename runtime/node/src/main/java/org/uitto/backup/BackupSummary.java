@@ -23,7 +23,6 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.internal.ManifestPrefix;
-import org.uitto.replicated.internal.session.CommandTimestampReader;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
@@ -33,11 +32,18 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
  * @param groups the groups that it contains, in file order
  * @param missing the groups that could not be copied; the backup is partial if there are any. Of those that are also among
  *     the {@code groups}, it has an outdated copy
+ * @param unlisted one reason for each node that did not list its groups. The backup may lack such groups without naming them as {@code missing}
  */
-public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing) {
+public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing, List<String> unlisted) {
     public BackupSummary {
         groups = List.copyOf(groups);
         missing = List.copyOf(missing);
+        unlisted = List.copyOf(unlisted);
+    }
+
+    /** Creates the summary of a backup for which all nodes have listed their groups. */
+    public BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing) {
+        this(label, groups, missing, List.of());
     }
 
     /** Creates the summary of a complete backup. */
@@ -92,17 +98,18 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
      *
      * @param base empty after an increment from before protocol version 6, which does not record it
      */
-    record Ending(LogPosition last, Configuration configuration, Optional<SectionBase> base) {
+    record Ending(
+            LogPosition last, Configuration configuration, Optional<SectionBase> base, LogFingerprint fingerprint) {
         Ending extendedTo(LogPosition position, Configuration latest) {
-            return new Ending(position, latest, base.map(known -> known.withLast(position)));
+            return new Ending(position, latest, base.map(known -> known.withLast(position)), fingerprint);
         }
 
         Ending withHistory(long index) {
-            return new Ending(last, configuration, base.map(known -> known.withHistory(index)));
+            return new Ending(last, configuration, base.map(known -> known.withHistory(index)), fingerprint);
         }
 
-        Ending withTime(long millis) {
-            return new Ending(last, configuration, base.map(known -> known.withTime(millis)));
+        Ending withEntries(List<EntryBatch> batches) {
+            return new Ending(last, configuration, base, fingerprint.withEntries(batches));
         }
 
         /** Returns the base to record in the next section; empty if a node of the group might not read it. */
@@ -136,13 +143,13 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         private LogPosition continued = LogPosition.ZERO;
         private List<String> missing = List.of();
 
-        /** The time of each group's latest command, including those in the base backups. */
-        private final Map<GroupId, Long> timesMillis = new HashMap<>();
+        private List<String> unlisted = List.of();
+        private LogFingerprint fingerprint = LogFingerprint.NONE;
 
         Contents contents() {
-            endings.replaceAll((id, ending) -> ending.withTime(timesMillis.getOrDefault(id, 0L)));
+
             return new Contents(
-                    new BackupSummary(label, List.copyOf(groups.values()), missing),
+                    new BackupSummary(label, List.copyOf(groups.values()), missing, unlisted),
                     Map.copyOf(endings),
                     manifests,
                     files,
@@ -157,7 +164,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void base(SectionBase found) {
-            addTime(group, found.timeMillis());
+
             base = Optional.of(found);
             continued = found.last();
             last = found.last();
@@ -165,7 +172,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void history(EventPage page) {
-            addTime(group, page.timeMillis());
+
             if (group != null) {
                 endings.computeIfPresent(group.group(), (id, ending) -> ending.withHistory(page.lastIndex()));
             }
@@ -177,6 +184,16 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         }
 
         @Override
+        public void unlisted(List<String> reasons) {
+            unlisted = reasons;
+        }
+
+        @Override
+        public void fingerprint(LogFingerprint beforeEntries) {
+            fingerprint = beforeEntries.with(fingerprint.command(), fingerprint.events());
+        }
+
+        @Override
         public void label(BackupLabel found) {
             label = found;
         }
@@ -184,6 +201,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         @Override
         public void group(GroupSectionHeader found) {
             group = found;
+            fingerprint = LogFingerprint.NONE;
             snapshot = null;
             sum = new CRC32C();
             prefix = new ManifestPrefix();
@@ -197,7 +215,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void entries(List<EntryBatch> batches) {
-            addTime(group, lastTimeMillis(batches));
+            fingerprint = fingerprint.withEntries(batches);
             for (EntryBatch batch : batches) {
                 check(batch.firstIndex() == last.index() + 1, "an entry is missing");
                 last = batch.last();
@@ -239,7 +257,8 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                     "the snapshot's length or checksum does not match");
             check(last.equals(end), "the last entries are missing");
             Ending earlier = endings.put(
-                    found.group(), new Ending(end, found.configuration(), base.map(known -> known.withLast(end))));
+                    found.group(),
+                    new Ending(end, found.configuration(), base.map(known -> known.withLast(end)), fingerprint));
             if (continued.equals(LogPosition.ZERO)) {
                 bases.remove(found.group());
             } else if (earlier == null) {
@@ -270,7 +289,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void tail(GroupSectionHeader header, List<EntryBatch> batches) {
-            addTime(header, lastTimeMillis(batches));
+            endings.computeIfPresent(header.group(), (id, ending) -> ending.withEntries(batches));
             for (EntryBatch batch : batches) {
                 GroupBackup known = groups.get(header.group().value());
                 if (known == null || batch.firstIndex() != known.last().index() + 1) {
@@ -280,20 +299,6 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                 endings.computeIfPresent(
                         header.group(), (id, ending) -> ending.extendedTo(batch.last(), header.configuration()));
             }
-        }
-
-        private void addTime(@Nullable GroupSectionHeader section, long millis) {
-            if (section != null) {
-                timesMillis.merge(section.group(), millis, Math::max);
-            }
-        }
-
-        private static long lastTimeMillis(List<EntryBatch> batches) {
-            Optional<Instant> time = Optional.empty();
-            for (int at = batches.size() - 1; at >= 0 && time.isEmpty(); at--) {
-                time = CommandTimestampReader.last(batches.subList(at, at + 1));
-            }
-            return time.map(Instant::toEpochMilli).orElse(0L);
         }
 
         private void check(boolean condition, String problem) {

@@ -33,6 +33,7 @@ final class BackupWriter implements Closeable {
 
     private final PartialBackupFile file;
     private final FileChannel channel;
+    private final BackupLabel label;
     private final GroupId historyName;
     private final boolean isDurable;
 
@@ -61,6 +62,7 @@ final class BackupWriter implements Closeable {
 
     private BackupWriter(PartialBackupFile file, BackupLabel label, boolean isDurable) {
         this.isDurable = isDurable;
+        this.label = label;
         this.historyName = BackupFormat.historyName(label);
         this.file = file;
         this.channel = file.channel();
@@ -91,6 +93,19 @@ final class BackupWriter implements Closeable {
         }
     }
 
+    /** Discards all records, and starts again with a label that has {@link BackupSummary#unlisted}. */
+    void restart(List<String> unlisted) throws IOException {
+        truncateTo(new Mark(BackupFormat.HEADER_BYTES, 0, 0, Map.of()));
+        byte[] start = label.toBytes();
+        byte[] lines = String.join("\n", unlisted).getBytes(StandardCharsets.UTF_8);
+        record(
+                BackupFormat.LABEL,
+                ByteBuffer.allocate(start.length + lines.length)
+                        .put(start)
+                        .put(lines)
+                        .array());
+    }
+
     void record(byte kind, byte[] body) throws IOException {
         if (kind != BackupFormat.TAIL) {
             tails.poll();
@@ -118,12 +133,14 @@ final class BackupWriter implements Closeable {
     }
 
     /** Ends the current group, whose last entry is {@code last}. */
-    void endGroup(LogPosition last) throws IOException {
+    void endGroup(LogPosition last, LogFingerprint beforeEntries) throws IOException {
+        byte[] fingerprint = beforeEntries.toBytes();
         record(
                 BackupFormat.GROUP_END,
-                ByteBuffer.allocate(2 * Long.BYTES)
+                ByteBuffer.allocate(2 * Long.BYTES + fingerprint.length)
                         .putLong(last.term())
                         .putLong(last.index())
+                        .put(fingerprint)
                         .array());
         groups++;
         isInHistory = false;
@@ -162,7 +179,7 @@ final class BackupWriter implements Closeable {
 
     /** Records that the entries of the group with this header reach up to {@code last}. */
     void setEnd(GroupSectionHeader header, LogPosition last, Optional<SectionBase> base) {
-        endings.put(header.group(), new BackupSummary.Ending(last, header.configuration(), base));
+        endings.put(header.group(), new BackupSummary.Ending(last, header.configuration(), base, LogFingerprint.NONE));
         setEnd(header, last);
     }
 

@@ -128,6 +128,11 @@ final class ChainIndex implements BackupReader.Visitor {
     }
 
     @Override
+    public void fingerprint(LogFingerprint beforeEntries) {
+        section.ifPresent(group -> group.setFingerprint(beforeEntries));
+    }
+
+    @Override
     public void endOfGroup(LogPosition last) {
         section.ifPresent(group -> groups.put(group.header().group(), group));
     }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 
 /** Reads which groups an entity type consists of. A service that the entity package provides, because it builds on this one. */
 @InternalApi
@@ -32,6 +33,11 @@ public interface EntityLayoutReader {
 
     /** Returns the owners of a type's slices among the nodes at {@code contacts}. Blocks. */
     default Optional<SliceOwners> owners(ActorSystem<?> system, String type, List<String> contacts) {
+        return Optional.empty();
+    }
+
+    /** Returns the description of a type's events, which needs none of the application's classes. */
+    default Optional<EntityAddressing> addressingOf(String type) {
         return Optional.empty();
     }
 }

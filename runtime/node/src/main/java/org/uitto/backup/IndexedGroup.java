@@ -39,6 +39,7 @@ final class IndexedGroup {
     private GroupSectionHeader header;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
     private LogPosition last = LogPosition.ZERO;
+    private LogFingerprint fingerprint = LogFingerprint.NONE;
 
     IndexedGroup(GroupSectionHeader header) {
         this.header = header;
@@ -59,6 +60,15 @@ final class IndexedGroup {
         chunks.clear();
         configurations.retainAll(Set.of(header.configuration()));
         last = info.position().index() > last.index() ? info.position() : last;
+    }
+
+    void setFingerprint(LogFingerprint latest) {
+        fingerprint = latest;
+    }
+
+    /** Returns the fingerprint of the latest section, without that section's entries. */
+    LogFingerprint fingerprint() {
+        return fingerprint;
     }
 
     void addChunk(StoredRecord record) {

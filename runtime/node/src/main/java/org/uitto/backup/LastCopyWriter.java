@@ -5,15 +5,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
-import org.slf4j.Logger;
 import org.uitto.backup.internal.BackupLayout;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.store.internal.ManifestPrefix;
+import org.uitto.replicated.internal.events.OfflinePurge;
 import org.uitto.store.internal.StoreFile;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
@@ -21,7 +24,7 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
  * Adds to a restore point the last copies of the groups that it could not copy. A full backup takes them from the previous chain, so that this can
  * expire, together with the erased data of other groups. Blocks its thread.
  */
-record LastCopyWriter(PointReader reader, Logger log) {
+record LastCopyWriter(PointReader reader, ActorSystem<?> system) {
     void write(BackupWriter writer, PointPlan plan, Set<String> failed) throws IOException {
         if (plan.base().isPresent()) {
             writeEmptyIncrements(writer, plan.base().get(), failed);
@@ -49,7 +52,7 @@ record LastCopyWriter(PointReader reader, Logger log) {
                 writer.startGroup(
                         new GroupSectionHeader(group, new NodeId(section.source()), end.last(), end.configuration()),
                         end.baseFor(end.configuration()).orElse(SectionBase.NONE));
-                writer.endGroup(end.last());
+                writer.endGroup(end.last(), end.fingerprint());
             }
         }
     }
@@ -80,6 +83,8 @@ record LastCopyWriter(PointReader reader, Logger log) {
         BackupSummary.Ending end = point.endingOf(group).orElseThrow();
         return index.find(group)
                 .filter(found -> found.last().equals(end.last())
+                        && found.fingerprint().snapshotIndex()
+                                == end.fingerprint().snapshotIndex()
                         && found.header().configuration().equals(end.configuration()))
                 .isPresent();
     }
@@ -124,7 +129,7 @@ record LastCopyWriter(PointReader reader, Logger log) {
         }
     }
 
-    private static void writeFullSection(BackupWriter writer, ChainIndex index, IndexedGroup group) throws IOException {
+    private void writeFullSection(BackupWriter writer, ChainIndex index, IndexedGroup group) throws IOException {
         writer.startGroup(group.header(), SectionBase.NONE);
         if (group.snapshot().isPresent()) {
             writer.record(
@@ -137,8 +142,8 @@ record LastCopyWriter(PointReader reader, Logger log) {
             prefix.add(ByteString.fromArrayUnsafe(chunk));
             writer.record(BackupFormat.CHUNK, chunk);
         });
-        writer.endGroup(group.last());
-        group.readHistory(page -> writer.history(group.header(), page, SectionBase.NONE));
+        writer.endGroup(group.last(), group.fingerprint());
+        writeHistory(writer, group);
         for (StoreFile owned : prefix.manifest()
                 .map(SnapshotManifest::ofBytes)
                 .map(SnapshotManifest::files)
@@ -151,11 +156,26 @@ record LastCopyWriter(PointReader reader, Logger log) {
         }
     }
 
+    /** Omits the events that were erased after the chain got their pages. */
+    private void writeHistory(BackupWriter writer, IndexedGroup group) throws IOException {
+        Optional<OfflinePurge> purge = SliceOwners.typeOf(group.header().group().value())
+                .flatMap(type -> ServiceLoader.load(EntityLayoutReader.class, EntityLayoutReader.class.getClassLoader())
+                        .findFirst()
+                        .flatMap(entities -> entities.addressingOf(type)))
+                .map(entities -> new OfflinePurge(system, entities));
+        if (purge.isPresent()) {
+            group.readHistory(purge.get()::findErasures);
+        }
+        group.readHistory(page ->
+                writer.history(group.header(), purge.isPresent() ? purge.get().apply(page) : page, SectionBase.NONE));
+    }
+
     private void warn(Set<GroupId> groups, UnusableBackupException damage) {
-        log.warn(
-                "The last copy of {} in {} is damaged, so the backups keep an earlier one, if there is any: {}",
-                groups,
-                reader.location(),
-                damage.getMessage());
+        system.log()
+                .warn(
+                        "The last copy of {} in {} is damaged, so the backups keep an earlier one, if there is any: {}",
+                        groups,
+                        reader.location(),
+                        damage.getMessage());
     }
 }

@@ -211,7 +211,7 @@ final class RestorePointWriter {
             Backups.Wanted request = new Backups.Wanted(List.of(), file, Optional.empty(), REQUEST_TIMEOUT);
             BackupJob.Result result = new BackupJob(
                             system, platform, setup.cluster(), request, files, Optional.of(plan))
-                    .run(new LastCopyWriter(reader, system.log()));
+                    .run(new LastCopyWriter(reader, system));
             onCopied.accept(platform.nanoTime() - startNanos.get());
             RestorePoint point = pointOf(result, base.isEmpty());
             note(result, plan.kind());

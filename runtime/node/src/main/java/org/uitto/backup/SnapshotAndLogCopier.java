@@ -31,6 +31,7 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.internal.ManifestPrefix;
 import org.uitto.platform.Platform;
@@ -70,6 +71,8 @@ final class SnapshotAndLogCopier {
     /** The conditions under which a section has a snapshot although the log reaches back to its base. */
     enum SnapshotPolicy {
         NEVER,
+        /** If the base's snapshot or later entries have erased data, which a last copy would keep. */
+        IF_PURGED,
         IF_NEWER,
         /** For a further section in the same backup. */
         ALWAYS
@@ -235,16 +238,27 @@ final class SnapshotAndLogCopier {
     boolean write(BackupWriter writer, Source source, Optional<Ending> earlier, SnapshotPolicy policy)
             throws IOException {
         if (earlier.isEmpty()) {
-            return writeWithSnapshot(writer, source, SectionBase.NONE);
+            return writeWithSnapshot(writer, source, SectionBase.NONE, LogFingerprint.NONE);
         }
         LogPosition last = earlier.get().last();
         Optional<SectionBase> base = earlier.get().baseFor(source.configuration());
         long snapshotIndex =
                 source.snapshot().map(info -> info.position().index()).orElse(0L);
         boolean isNewer = snapshotIndex > base.map(SectionBase::snapshotIndex).orElse(0L);
-        boolean reachesBack = reachesBackTo(source, last, earlier.get().configuration());
-        if (reachesBack && (policy == SnapshotPolicy.NEVER || (policy == SnapshotPolicy.IF_NEWER && !isNewer))) {
-            return writeIncrement(writer, source, last, base);
+        LogFingerprint chain = earlier.get().fingerprint();
+        LogComparison comparison = comparisonWith(source);
+        boolean isSameBackup = policy == SnapshotPolicy.ALWAYS;
+        boolean reachesBack = reachesBackTo(source, last, earlier.get().configuration())
+                && (isSameBackup || comparison.hasSameCommands(chain, last.index()));
+        boolean wantsSnapshot = switch (policy) {
+            case NEVER -> false;
+            case IF_PURGED ->
+                snapshotIndex > chain.snapshotIndex() && mayHavePurgedAfter(source, chain.snapshotIndex());
+            case IF_NEWER -> isNewer;
+            case ALWAYS -> true;
+        };
+        if (reachesBack && !wantsSnapshot) {
+            return writeIncrement(writer, source, earlier.get());
         }
         // Without kept events, a snapshot beyond the base needs nothing from it.
         boolean continues = base.isPresent()
@@ -252,30 +266,30 @@ final class SnapshotAndLogCopier {
                 && BackupSourceSelector.shareStorage(earlier.get().configuration(), source.configuration())
                 && (snapshotIndex > last.index()
                         ? (reachesBack
-                                        || (isCompacted(source, last.index())
-                                                && (policy == SnapshotPolicy.ALWAYS
-                                                        || eventsContinue(source, base.get()))))
+                                        || (isSameBackup
+                                                ? isCompacted(source, last.index())
+                                                : comparison.hasSameEvents(
+                                                        chain,
+                                                        last.index(),
+                                                        base.get().historyIndex())))
                                 && historyPage(source, snapshotIndex).isPresent()
                         : reachesBack);
-        return writeWithSnapshot(writer, source, continues ? base.orElseThrow() : SectionBase.NONE);
+        return continues
+                ? writeWithSnapshot(writer, source, base.orElseThrow(), chain)
+                : writeWithSnapshot(writer, source, SectionBase.NONE, LogFingerprint.NONE);
     }
 
-    /**
-     * Returns whether the source's last kept event within {@code base} is no newer than the base. A newer one shows that all disks were rolled back,
-     * and that the group has used these indexes again. Returns false without such an event, because the base then saves nothing.
-     */
-    private boolean eventsContinue(Source source, SectionBase base) throws IOException {
-        long lastIndex = base.last().index();
-        for (long distance = 1; distance < 2 * lastIndex; distance *= 2) {
-            Optional<EventPage> page = historyPage(source, Math.max(1, lastIndex + 1 - distance))
-                    .filter(found -> found.firstIndex() <= lastIndex)
-                    .map(found -> found.upTo(lastIndex));
-            if (page.isEmpty() || !page.get().events().isEmpty()) {
-                return page.filter(found -> found.timeMillis() <= base.timeMillis())
-                        .isPresent();
-            }
-        }
-        return false;
+    private LogComparison comparisonWith(Source source) {
+        return new LogComparison(
+                source,
+                (first, last) -> request(source, replyTo -> new GetEntries(group, first, last, replyTo)),
+                this::historyPage);
+    }
+
+    private boolean mayHavePurgedAfter(Source source, long index) {
+        return source.configuration().version() >= ProtocolVersion.THIRD
+                && platform.join(cluster.purgedIndex(group, source.contact(), timeout)
+                        .handle((purged, failure) -> failure != null || purged > index));
     }
 
     private boolean isCompacted(Source source, long index) throws IOException {
@@ -288,19 +302,21 @@ final class SnapshotAndLogCopier {
         return new GroupSectionHeader(group, new NodeId(source.extent().node()), after, source.configuration());
     }
 
-    private boolean writeIncrement(BackupWriter writer, Source source, LogPosition after, Optional<SectionBase> base)
-            throws IOException {
+    private boolean writeIncrement(BackupWriter writer, Source source, Ending earlier) throws IOException {
+        LogPosition after = earlier.last();
+        Optional<SectionBase> base = earlier.baseFor(source.configuration());
         GroupSectionHeader header = headerOf(source, after);
         writer.startGroup(header, base.orElse(SectionBase.NONE));
         Optional<LogPosition> last = writeEntries(writer, source, after, Optional.empty());
         if (last.isPresent()) {
-            writer.endGroup(last.get());
+            writer.endGroup(last.get(), earlier.fingerprint());
             writer.setEnd(header, last.get(), base);
         }
         return last.isPresent();
     }
 
-    private boolean writeWithSnapshot(BackupWriter writer, Source source, SectionBase base) throws IOException {
+    private boolean writeWithSnapshot(BackupWriter writer, Source source, SectionBase base, LogFingerprint chain)
+            throws IOException {
         GroupSectionHeader header = headerOf(source, LogPosition.ZERO);
         writer.startGroup(header, base);
         Optional<SnapshotInfo> snapshot = source.snapshot();
@@ -314,7 +330,9 @@ final class SnapshotAndLogCopier {
         if (last.isEmpty() || (snapshot.isPresent() && !writeSnapshot(writer, source, snapshot.get()))) {
             return false;
         }
-        writer.endGroup(last.get());
+        writer.endGroup(
+                last.get(),
+                comparisonWith(source).fingerprint(chain, next.last().index()));
         writer.setEnd(header, last.get(), Optional.of(next));
         List<Source> sources =
                 Stream.concat(Stream.of(source), intact.stream()).distinct().toList();

@@ -68,7 +68,7 @@ class BackupFileTest {
             if (isFull) {
                 writer.record(BackupFormat.CHUNK, STATE);
             }
-            writer.endGroup(LATER.last());
+            writer.endGroup(LATER.last(), LogFingerprint.NONE);
             writer.finish(List.of());
         }
         return file;
@@ -179,7 +179,7 @@ class BackupFileTest {
                     BackupFormat.GROUP,
                     new GroupSectionHeader(new GroupId("one"), new NodeId("a"), LATER.last(), MEMBERS).toBytes());
             writer.record(BackupFormat.ENTRIES, BackupLayout.ofBatches(List.of(next)));
-            writer.endGroup(next.last());
+            writer.endGroup(next.last(), LogFingerprint.NONE);
             writer.finish(List.of());
         }
 

@@ -57,7 +57,7 @@ class EntityTypeCopierTest {
                             return Optional.of(group + " has no leader.");
                         }
                         copies.add(group.value() + (needsSnapshot ? " with snapshot" : ""));
-                        writer.endGroup(LogPosition.ZERO);
+                        writer.endGroup(LogPosition.ZERO, LogFingerprint.NONE);
                         return Optional.empty();
                     });
             groupsInFile = writer.mark().groups();

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigParseOptions;
 import java.io.File;
 import java.util.List;
 import org.apache.pekko.ConfigurationException;
+import org.uitto.settings.internal.LineEndCheck;
 
 /**
  * The settings of a deployment, such as the Helm chart, which override every setting of the application. An image often contains a
@@ -43,6 +44,9 @@ final class DeploymentSettings {
         if (application.hasPath(IS_APPLIED)) {
             return application;
         }
+        LineEndCheck.ofFile(file).ifPresent(problem -> {
+            throw new ConfigurationException(problem);
+        });
         ConfigParseOptions options = ConfigParseOptions.defaults();
         Config deployed;
         try {

@@ -53,6 +53,7 @@ final class SpringSettings {
      * @throws org.apache.pekko.ConfigurationException if a name is unknown or a value is invalid
      */
     static Config read(ConfigurableEnvironment environment, ClassLoader loader) {
+        SettingException.checkLineEnds(ConfigFactory.empty(), loader);
         // Not defaultReference, in which system properties would count as known settings.
         Config system = ConfigFactory.systemProperties().withoutPath("uitto").withoutPath("pekko");
         Config reference = ConfigFactory.defaultReferenceUnresolved(loader);

@@ -34,6 +34,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
+import org.uitto.internal.settings.SettingException;
 
 class SpringSettingsTest {
     private static final String FILE = """
@@ -291,5 +292,20 @@ class SpringSettingsTest {
         assertEquals(
                 "b",
                 read(variables("UITTO_NODE=b"), yaml("uitto.node: ${NODE}")).getString("uitto.node"));
+    }
+
+    @Test
+    void namesAFileWithCarriageReturnsAsLineEnds(@TempDir Path folder) throws IOException {
+        for (String text : List.of("# The node.\ruitto.node = b\r", "uitto.node = b\ruitto.cluster = shop\r")) {
+            Files.writeString(folder.resolve("application.conf"), text);
+            try (URLClassLoader loader = new URLClassLoader(
+                    new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+                String message = assertThrows(
+                                SettingException.class, () -> SpringSettings.read(new AbstractEnvironment() {}, loader))
+                        .toString();
+
+                assertTrue(message.contains("application.conf: it has lines that end with a carriage return"), message);
+            }
+        }
     }
 }

@@ -94,11 +94,12 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
     Runnable snapshotVolume() {
         NodeId node = new NodeId(node());
         SimulatedDisk.DiskCopy copy = world.disks().of(node).copy();
-        int changeCount = changes.size();
+        List<Change> copied = List.copyOf(changes);
         return () -> {
             world.node(node).kill();
             world.disks().of(node).putBack(copy);
-            changes.subList(changeCount, changes.size()).clear();
+            changes.clear();
+            changes.addAll(copied);
         };
     }
 
@@ -153,9 +154,14 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
 
     /** Waits until the entity has left the disks. */
     void erase(String type, String id) {
+        erase(type, id, () -> {});
+    }
+
+    void erase(String type, String id, Runnable afterCommit) {
         SimulatedEntityType<?> entities = cluster.type(type);
         record(type, id, "", entities.erasure().erase(entities.typeKey(), id, DiaryCluster.TIMEOUT));
         cluster.platform.join(changes.get(changes.size() - 1).end());
+        afterCommit.run();
         assertTrue(cluster.platform
                 .join(entities.erasure().awaitCompletion(entities.typeKey(), id, DiaryCluster.TIMEOUT))
                 .isComplete());

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +89,91 @@ class ScheduledBackupsTest {
         backups.assertRestores(backups.awaitPoint(), "Order");
     }
 
+    /** Both logs have the same terms at the same indexes. The lost one has the later times, as if the clock had been set back with the disk. */
+    @ParameterizedTest
+    @CsvSource({"5, 5, 8", "6, 5, 8", "6, 5, 250", "6, 100, 250"})
+    void aChainDoesNotMixTwoLogsWhateverTheirTermsAndTimes(int version, int lostCount, int newCount)
+            throws IOException {
+        ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
+        backups.cluster.settings().initialVersion(version);
+        backups.deploy("Order");
+        write(backups, "Order", 100);
+        backups.awaitPoint();
+        Runnable toCommonPrefix = backups.snapshotVolume();
+        restartWith(toCommonPrefix, backups);
+        IntStream.range(0, newCount).forEach(i -> backups.write("Order", "kept", 1_000));
+        Runnable toEarlierLog = backups.snapshotVolume();
+        restartWith(toCommonPrefix, backups);
+        write(backups, "Order", lostCount);
+        backups.awaitPoint();
+
+        restartWith(toEarlierLog, backups);
+
+        backups.assertRestores(backups.awaitPoint(), "Order");
+    }
+
+    private static void restartWith(Runnable volume, ScheduledBackups backups) {
+        volume.run();
+        backups.cluster.restartClient();
+        backups.deploy("Order");
+    }
+
+    @Test
+    void erasingTheEntityWithTheLatestEventsRepeatsNoOthers() throws IOException {
+        ScheduledBackups backups = start(1, "", "Order");
+        String marker = write(backups, "Order", 100);
+        backups.awaitPoint();
+        IntStream.range(0, 5).forEach(i -> backups.write("Order", "victim", 10));
+        backups.awaitPoint();
+
+        backups.erase("Order", "victim");
+
+        backups.assertRestores(backups.awaitPoint(), "Order");
+        assertEquals(1, backups.store.countObjectsWith(marker));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ProtocolVersion.FOURTH, ProtocolVersion.FIFTH})
+    void eachPointRecordsThatANodeCannotListItsStoredGroups(int version) throws IOException {
+        ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
+        backups.cluster.settings().initialVersion(version);
+        backups.deploy("Order", "Invoice");
+        write(backups, "Invoice", 1);
+        backups.deploy("Order");
+        backups.awaitPoint();
+
+        for (BackupSummary point : backups.download(backups.awaitPoint()).summaries()) {
+            boolean canList = version == ProtocolVersion.FIFTH;
+            assertEquals(canList ? List.of("entities-Invoice") : List.of(), point.missing());
+            assertEquals(canList ? 0 : 1, point.unlisted().size(), point::toString);
+            point.unlisted().forEach(reason -> assertTrue(reason.endsWith("only from protocol version 5"), reason));
+        }
+    }
+
+    /** With a point before the purge, the log still reaches back to the chain afterwards. */
+    @ParameterizedTest
+    @CsvSource({"6, 0, false", "6, 0, true", "6, 1, true", "5, 0, true"})
+    void anErasedEntityLeavesTheLastCopyOfARemovedTypeByTheReportedTime(
+            int version, int diskStoreChance, boolean hasPointBeforePurge) throws IOException {
+        ScheduledBackups backups =
+                new ScheduledBackups(folder, 1, "uitto.backup.retention = 40 m, uitto.erasure.delay = 90 s");
+        backups.cluster.settings().initialVersion(version);
+        backups.cluster.settings().diskStoreChance(diskStoreChance);
+        backups.deploy("Order", "Coupon");
+        String secret = backups.write("Coupon", "victim", 100);
+        write(backups, "Coupon", 100);
+        backups.awaitPoint();
+        backups.erase("Coupon", "victim", hasPointBeforePurge ? backups::awaitPoint : () -> {});
+        Instant expiry = backups.status().expiry();
+        assertFalse(backups.awaitPoint().isFull());
+
+        backups.deploy("Order");
+        backups.run(Duration.between(backups.now(), expiry));
+
+        assertEquals(0, backups.store.countObjectsWith(secret));
+        backups.assertRestores(backups.awaitPoint(), "Coupon");
+    }
+
     @Test
     void anIncrementWithSnapshotsRepeatsNoEntry() throws IOException {
         ScheduledBackups backups = start(1, "", "Order");
@@ -117,7 +203,7 @@ class ScheduledBackupsTest {
                         new Backups.Wanted(List.of(), file, Optional.empty(), DiaryCluster.TIMEOUT),
                         new ChainFiles(),
                         Optional.of(plan))
-                .run(new LastCopyWriter(new PointReader("", backups.store, () -> {}), cluster.actors.log()));
+                .run(new LastCopyWriter(new PointReader("", backups.store, () -> {}), cluster.actors));
 
         RestorePoint point = new RestorePoint(base.sequence() + 1, 1, backups.now(), Duration.ZERO, Files.size(file));
         assertTrue(

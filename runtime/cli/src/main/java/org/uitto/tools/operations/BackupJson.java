@@ -68,7 +68,8 @@ final class BackupJson {
                             .put("cluster", summary.label().cluster())
                             .put("begun", summary.label().begun())
                             .put("goes_on_from", summary.label().before().map(BackupLabel.Before::fileName))
-                            .put("groups", groups(summary));
+                            .put("groups", groups(summary))
+                            .put("unlisted", summary.unlisted());
                 })
                 .toList();
         return new JsonLine()

@@ -49,8 +49,16 @@ final class BackupText {
         return warnings;
     }
 
-    /** Returns a warning if groups are missing from the backup. */
+    /** Returns a warning if groups are missing from the backup, or may be. */
     static Optional<String> partial(BackupSummary summary) {
+        return summary.unlisted().isEmpty()
+                ? missing(summary)
+                : Optional.of(missing(summary).map(text -> text + " ").orElse("")
+                        + "The backup may lack groups that it does not name, so check that it has all your types. When it was made: "
+                        + String.join(". ", summary.unlisted()) + ".");
+    }
+
+    private static Optional<String> missing(BackupSummary summary) {
         return summary.missing().isEmpty()
                 ? Optional.empty()
                 : Optional.of("The backup is partial: it lacks "

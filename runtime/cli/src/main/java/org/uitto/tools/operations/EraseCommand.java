@@ -95,7 +95,7 @@ public final class EraseCommand extends ClusterCommand {
                     + (known.errors().isEmpty() ? "." : ", or later, because backups are failing. See \"status\".")));
             backups.ifPresent(
                     known -> printText(
-                            "That time holds only while its type runs: the last copy of a group that does not run is kept until it is retired."));
+                            "Before you remove or roll back a type that had its data, wait until \"status\" has shown two more complete restore points. An earlier copy would be kept until the type is retired."));
             return ExitCode.OK;
         } else if (status.isErased()) {
             printJson("under-way", status, "");

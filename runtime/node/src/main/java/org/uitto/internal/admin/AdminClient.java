@@ -124,7 +124,7 @@ public final class AdminClient implements NodeRequests {
     }
 
     /** Returns the path of the replica of {@code group} at {@code contact}. */
-    String replicaPath(GroupId group, String contact) {
+    public String replicaPath(GroupId group, String contact) {
         return settings.members().replicaPath(group, ReplicaAddress.at(parseAddress(contact)));
     }
 

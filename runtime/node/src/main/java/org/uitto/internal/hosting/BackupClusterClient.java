@@ -48,6 +48,8 @@ import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.protocol.ErasureProgress;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.session.CommandTimestampReader;
 import org.uitto.role.GroupStatus;
@@ -201,6 +203,17 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     @Override
     public CompletionStage<Long> committedIndex(GroupId group) {
         return hosting.committedIndex(group, () -> sourcesOf(group));
+    }
+
+    @Override
+    public CompletionStage<Long> purgedIndex(GroupId group, String contact, Duration timeout) {
+        return adminClient
+                .query(
+                        adminClient.replicaPath(group, contact),
+                        ErasureProgress.class,
+                        replyTo -> new GetErasure("", replyTo),
+                        timeout)
+                .thenApply(ErasureProgress::purgedIndex);
     }
 
     @Override

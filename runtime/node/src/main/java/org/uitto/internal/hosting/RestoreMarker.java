@@ -9,14 +9,19 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.internal.replica.JoinGuard;
 
 /**
- * An object in {@code uitto.backup.restore-from} which records that other nodes have joined a restored sole member. If that member loses its disk
- * while they are down, and has no backup location, nothing else shows that newer data exists. A node that stays alone writes nothing.
+ * The record, outside its disk, that a restored sole member must not restore again. If it loses that disk while its peers are down, nothing else
+ * shows that newer data exists, so it adds no member until the record exists. The record is any object of the cluster in its backup location or,
+ * without one, an object in {@code uitto.backup.restore-from}. A node that stays alone does not write the latter.
  */
 final class RestoreMarker {
     /** Sorts after all restore points, so that a listing can skip them. */
@@ -31,6 +36,12 @@ final class RestoreMarker {
     private final String node;
     private final String name;
 
+    private final AtomicBoolean isRecording = new AtomicBoolean();
+    private volatile boolean isRecorded;
+
+    /** The failure of the last attempt, until a request has been refused with it. */
+    private final AtomicReference<Optional<String>> failure = new AtomicReference<>(Optional.empty());
+
     private RestoreMarker(NodeEnvironment environment) {
         this.environment = environment;
         this.config = environment.system().settings().config();
@@ -43,16 +54,23 @@ final class RestoreMarker {
         this.name = PREFIX + UUID.nameUUIDFromBytes(restore.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the marker of the restoring node; empty if its settings name other nodes or a location, which it can ask instead. */
+    /** Returns the marker of the restoring node; empty if its settings name other nodes, which it can ask instead. */
     static Optional<RestoreMarker> of(NodeEnvironment environment) {
         return environment.settings().contacts().size() == 1
-                        && BackupSettings.of(environment.system().settings().config())
-                                .isEmpty()
                 ? Optional.of(new RestoreMarker(environment))
                 : Optional.empty();
     }
 
-    /** Throws if the marker exists. Blocks. */
+    /** Returns whether a cluster has written to {@code location}. Blocks. */
+    static boolean isUsed(String location, Config config) throws IOException {
+        try (ObjectStore store = ObjectStore.open(location, config)) {
+            return store.list("").keySet().stream()
+                    .anyMatch(object -> object.startsWith(BackupSettings.OWNER)
+                            || BackupSettings.POINT.matcher(object).matches());
+        }
+    }
+
+    /** Throws if the object in {@code restore-from} exists. Blocks. */
     void requireAbsent() throws IOException {
         try (ObjectStore store = ObjectStore.open(source, config)) {
             if (store.list(PREFIX).containsKey(name)) {
@@ -64,9 +82,53 @@ final class RestoreMarker {
         }
     }
 
-    /** Writes the marker in the background, as soon as this node knows another. */
-    void writeWhenJoined() {
+    /** Makes the record before this node adds a member, or as soon as it knows another node. */
+    void recordBeforeJoins() {
+        JoinGuard.get(environment.system()).set(this::refusal);
         checkAfter(POLL_INTERVAL);
+    }
+
+    /** Starts an attempt, whose result is the reply to a later request. Clients repeat a request that finds the leader busy. */
+    private Optional<MembershipOutcome> refusal() {
+        if (isRecorded) {
+            return Optional.empty();
+        }
+        Optional<String> reason = failure.getAndSet(Optional.empty());
+        if (reason.isPresent()) {
+            return Optional.of(new MembershipOutcome(MembershipOutcome.Result.REFUSED, Optional.empty(), reason.get()));
+        } else if (isRecording.compareAndSet(false, true)) {
+            environment
+                    .system()
+                    .dispatchers()
+                    .lookup(DispatcherSelector.blocking())
+                    .execute(() -> {
+                        failure.set(record());
+                        isRecording.set(false);
+                    });
+        }
+        return Optional.of(new MembershipOutcome(
+                MembershipOutcome.Result.BUSY, Optional.empty(), reason("has not yet written to")));
+    }
+
+    private String reason(String problem) {
+        return "The restored node " + node + " " + problem + " "
+                + BackupSettings.of(config).map(BackupSettings::location).orElse(source)
+                + ". It adds no member until then, because it would restore the old backup again if it lost its disk."
+                + " Give it write access, or restart it without " + BackupSettings.RESTORE_FROM + ".";
+    }
+
+    /** Returns the reason of a failure. Blocks. */
+    private synchronized Optional<String> record() {
+        try {
+            Optional<BackupSettings> backups = BackupSettings.of(config);
+            if (!isRecorded && backups.isEmpty()) {
+                write();
+            }
+            isRecorded = isRecorded || backups.isEmpty() || isUsed(backups.get().location(), config);
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            return Optional.of(reason("must first write to") + " Cause: " + e);
+        }
     }
 
     private void checkAfter(Duration delay) {
@@ -82,17 +144,8 @@ final class RestoreMarker {
             checkAfter(POLL_INTERVAL);
             return;
         }
-        try {
-            write();
-        } catch (IOException | IllegalArgumentException e) {
-            environment
-                    .log()
-                    .error(
-                            "Cannot record in {} that other nodes have joined this one. If it lost its disk while they are down, it would restore the old backup again. Remove {}, or set {}. Cause: {}",
-                            source,
-                            BackupSettings.RESTORE_FROM,
-                            BackupSettings.LOCATION,
-                            e.toString());
+        record().ifPresent(reason -> environment.log().error("{}", reason));
+        if (!isRecorded) {
             checkAfter(RETRY_DELAY);
         }
     }

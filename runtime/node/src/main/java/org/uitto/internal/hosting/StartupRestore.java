@@ -22,7 +22,6 @@ import org.uitto.backup.Restore;
 import org.uitto.backup.RestoreChoice;
 import org.uitto.backup.Restored;
 import org.uitto.backup.internal.BackupSettings;
-import org.uitto.backup.internal.ObjectStore;
 import org.uitto.backup.internal.RestoreTime;
 import org.uitto.folder.FolderLock;
 import org.uitto.internal.settings.SettingException;
@@ -59,7 +58,7 @@ public final class StartupRestore {
         if (restorer.isPresent() && restorer.equals(environment.settings().node())) {
             try {
                 new StartupRestore(environment).run(restorer.get());
-                RestoreMarker.of(environment).ifPresent(RestoreMarker::writeWhenJoined);
+                RestoreMarker.of(environment).ifPresent(RestoreMarker::recordBeforeJoins);
             } catch (IOException | CompletionException e) {
                 throw SettingException.at(
                         environment.system().settings().config(),
@@ -108,7 +107,7 @@ public final class StartupRestore {
         }
         requireUnusedLocation();
         Optional<RestoreMarker> marker = RestoreMarker.of(environment);
-        if (marker.isPresent()) {
+        if (marker.isPresent() && BackupSettings.of(config).isEmpty()) {
             marker.get().requireAbsent();
         }
         Optional<Instant> time = Optional.of(config.getString(BackupSettings.RESTORE_AT))
@@ -135,6 +134,13 @@ public final class StartupRestore {
                             false,
                             config.getBoolean(BackupSettings.RESTORE_PARTIAL)));
             List<BackupSummary> summaries = download.chain().summaries();
+            summaries
+                    .get(summaries.size() - 1)
+                    .unlisted()
+                    .forEach(reason -> system.log()
+                            .warn(
+                                    "The restore point may lack groups that it does not name. When it was made: {}.",
+                                    reason));
             List<String> missing = summaries.get(summaries.size() - 1).missing();
             system.log()
                     .warn(
@@ -149,18 +155,10 @@ public final class StartupRestore {
     /** A cluster that has run with these settings has newer data than their backup, in its location and perhaps on nodes that they do not list. */
     private void requireUnusedLocation() throws IOException {
         Optional<String> target = BackupSettings.of(config).map(BackupSettings::location);
-        if (target.isEmpty()) {
-            return;
-        }
-        try (ObjectStore store = ObjectStore.open(target.get(), config)) {
-            if (store.list("").keySet().stream()
-                    .anyMatch(name -> name.startsWith(BackupSettings.OWNER)
-                            || BackupSettings.POINT.matcher(name).matches())) {
-                throw new IOException(
-                        "A cluster has already used " + target.get() + " (" + BackupSettings.LOCATION
-                                + "), whose backups may be newer. If that cluster still runs, remove this setting, so that the node rejoins it."
-                                + " Otherwise choose a new location, and restore from the one that has the data that you want.");
-            }
+        if (target.isPresent() && RestoreMarker.isUsed(target.get(), config)) {
+            throw new IOException("A cluster has already used " + target.get() + " (" + BackupSettings.LOCATION
+                    + "), whose backups may be newer. If that cluster still runs, remove this setting, so that the node rejoins it."
+                    + " Otherwise choose a new location, and restore from the one that has the data that you want.");
         }
     }
 

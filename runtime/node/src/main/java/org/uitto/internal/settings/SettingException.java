@@ -2,6 +2,7 @@ package org.uitto.internal.settings;
 
 import com.typesafe.config.Config;
 import org.apache.pekko.ConfigurationException;
+import org.uitto.settings.internal.LineEndCheck;
 
 /** Reports an invalid setting. The public API rethrows it as {@code InvalidSettings}. */
 public final class SettingException extends ConfigurationException {
@@ -18,5 +19,12 @@ public final class SettingException extends ConfigurationException {
             where = "not set, this is the default"; // Users should not be sent to edit reference.conf.
         }
         return new SettingException(path + " (" + where + "): " + problem);
+    }
+
+    /** Throws if a configuration file has line ends that hide settings. Any other check would blame one of those. */
+    public static void checkLineEnds(Config config, ClassLoader loader) {
+        LineEndCheck.ofApplication(config, loader).ifPresent(problem -> {
+            throw new SettingException(problem);
+        });
     }
 }

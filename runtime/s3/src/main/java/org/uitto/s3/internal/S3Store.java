@@ -56,7 +56,7 @@ public final class S3Store implements ObjectStore {
     private static final int SERVER_ERROR = 500;
     private static final int NOT_IMPLEMENTED = 501;
 
-    /** How often an upload is repeated after a conflict, and a part after the SDK has given up on it. */
+    /** The maximum number of retries of an upload after a conflict, and of a part after the retries of the SDK have failed. */
     private static final int RETRIES = 5;
 
     /** A server may take minutes to assemble the parts of an object, so that request gets the timeout this many times. */

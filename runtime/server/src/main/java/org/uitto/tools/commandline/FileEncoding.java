@@ -19,15 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.uitto.settings.internal.LineEndCheck;
 
 /**
  * Checks that a configuration file is UTF-8, with or without a byte order mark. The parser would silently replace invalid bytes with U+FFFD.
  * Lines that hold only a comment are not checked, since they can't change a setting.
  */
 final class FileEncoding {
-    private static final Pattern LONE_CARRIAGE_RETURN = Pattern.compile("\\S[ \\t]*+\\r[\\r \\t]*+\\S");
 
     private FileEncoding() {}
 
@@ -44,11 +43,9 @@ final class FileEncoding {
             return Optional.of(
                     file + ": it is saved as UTF-16, which editors on Windows may call \"Unicode\". Save it as UTF-8.");
         }
-        if (!file.toString().matches(".*\\.(properties|json)")
-                && LONE_CARRIAGE_RETURN.matcher(bytes).find()) {
-            return Optional.of(
-                    file
-                            + ": it has lines that end with a carriage return (CR) alone, which HOCON reads as one line. Save it with LF or CRLF line ends.");
+        Optional<String> lineEnds = LineEndCheck.ofText(file.toString(), bytes);
+        if (lineEnds.isPresent()) {
+            return lineEnds;
         }
         List<String> lines = bytes.lines().map(String::strip).toList();
         for (int at = 0; at < lines.size(); at++) {

@@ -23,7 +23,8 @@ import org.uitto.replicated.internal.machine.Route;
  *
  * @param configuredGroups the number of groups that the type gets if none is set yet
  */
-record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int configuredGroups) implements EntityAddressing {
+public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int configuredGroups)
+        implements EntityAddressing {
 
     /** Returns what {@code command} passes to the handler of an entity, or else {@code command}. */
     static Object messageIn(Object command) {

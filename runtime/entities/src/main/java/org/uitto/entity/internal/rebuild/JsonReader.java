@@ -36,6 +36,10 @@ import org.uitto.kryo.internal.ScalaClasses;
 final class JsonReader {
     static final String CLASS = "@class";
 
+    private static final String AMBIGUOUS =
+            "it is unclear which old element this is, and the old ones differ in classes or comparators that JSON does not show."
+                    + " Change one element in each repair, and move or remove none with it";
+
     private final Function<String, Optional<Class<?>>> declaredClasses;
 
     /** @param declaredClasses finds the classes that an {@code @class} may name */
@@ -206,14 +210,31 @@ final class JsonReader {
         return elements(json, declared, old, i -> path + "[" + i + "]");
     }
 
-    /** Finds the unchanged elements wherever they have moved, and reads the others. */
+    /** Finds the unchanged elements wherever they have moved, and reads the others. Refuses to choose among old elements if the result depends on it. */
     private @Nullable Object[] elements(List<?> json, DeclaredType declared, List<?> old, IntFunction<String> paths) {
+        List<@Nullable Object> oldJson = new ArrayList<>();
         Map<@Nullable Object, Queue<Integer>> indexes = new HashMap<>();
         for (int i = 0; i < old.size(); i++) {
-            indexes.computeIfAbsent(jsonOf(old.get(i), declared), absent -> new ArrayDeque<>(1))
+            oldJson.add(jsonOf(old.get(i), declared));
+            indexes.computeIfAbsent(oldJson.get(i), absent -> new ArrayDeque<>(1))
                     .add(i);
         }
         @Nullable Object[] elements = new Object[json.size()];
+        boolean isMixed = old.size() > 1 && HiddenTypes.differIn(old);
+        if (isMixed && isInPlace(json, oldJson)) {
+            for (int i = 0; i < elements.length; i++) {
+                elements[i] = read(json.get(i), declared, i < old.size() ? old.get(i) : null, paths.apply(i));
+            }
+            return elements;
+        } else if (isMixed) {
+            indexes.forEach((element, same) -> {
+                if (same.size() > 1
+                        && HiddenTypes.differIn(same.stream().map(old::get).toList())
+                        && json.contains(element)) {
+                    throw refusal(paths.apply(json.indexOf(element)), AMBIGUOUS);
+                }
+            });
+        }
         Map<Integer, @Nullable Object> edited = new TreeMap<>();
         for (int i = 0; i < elements.length; i++) {
             Queue<Integer> same = indexes.get(json.get(i));
@@ -225,22 +246,35 @@ final class JsonReader {
         }
         Map<Integer, @Nullable Object> remaining = new TreeMap<>();
         indexes.forEach((element, unused) -> unused.forEach(i -> remaining.put(i, element)));
-        Map<Integer, Integer> origins = originsOf(edited, remaining);
+        Map<Integer, Integer> origins = originsOf(edited, remaining, isMixed);
         DeclaredType type = narrowed(declared, old);
         for (int i : edited.keySet()) {
             Integer origin = origins.get(i);
+            require(!isMixed || origin != null || origins.size() == remaining.size(), paths.apply(i), AMBIGUOUS);
             elements[i] = read(json.get(i), type, origin == null ? null : old.get(origin), paths.apply(i));
         }
         return elements;
     }
 
+    /** Returns whether only one element was changed, or elements were only appended. */
+    private static boolean isInPlace(List<?> json, List<?> old) {
+        return json.size() >= old.size()
+                && IntStream.range(0, old.size())
+                                .filter(i -> !Objects.equals(json.get(i), old.get(i)))
+                                .count()
+                        <= (json.size() == old.size() ? 1 : 0);
+    }
+
     /**
      * Maps the index of each edited element to that of the old one that it replaces: the only one with which it shares a unique field value, such as
      * an id. The rest are paired in order if their numbers are equal, and otherwise count as new.
+     *
+     * @param isMixed whether a wrong pair would change a class. Only a string then identifies an element, and the order does not
      */
     private static Map<Integer, Integer> originsOf(
-            Map<Integer, @Nullable Object> edited, Map<Integer, @Nullable Object> old) {
+            Map<Integer, @Nullable Object> edited, Map<Integer, @Nullable Object> old, boolean isMixed) {
         Map<Object, Integer> oldFields = uniqueFields(old);
+        oldFields.keySet().removeIf(field -> isMixed && !(((Map.Entry<?, ?>) field).getValue() instanceof String));
         Map<Integer, Set<Integer>> candidates = new TreeMap<>();
         uniqueFields(edited).forEach((field, i) -> {
             if (oldFields.containsKey(field)) {
@@ -254,7 +288,7 @@ final class JsonReader {
                 origins.put(i, found.iterator().next());
             }
         });
-        if (edited.size() == old.size()) {
+        if (!isMixed && edited.size() == old.size()) {
             Iterator<Integer> rest = unpaired.iterator();
             for (int i : edited.keySet()) {
                 origins.computeIfAbsent(i, absent -> rest.next());

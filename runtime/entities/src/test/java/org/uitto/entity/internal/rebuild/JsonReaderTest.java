@@ -117,7 +117,9 @@ class JsonReaderTest {
 
     @Test
     void keepsTheClassesAndComparatorsThatJsonDoesNotShow() {
-        assertEquals(List.of(12, 13L), read(edit("[11,12]", "[12,13]")).mixed());
+        assertEquals(List.of(13L, 12), read(edit("[11,12]", "[13,12]")).mixed());
+        assertEquals(List.of(12L, 12), read(edit("[11,12]", "[12,12]")).mixed());
+        assertEquals(List.of(12, 11L), read(edit("[11,12]", "[12,11]")).mixed());
         assertEquals(
                 List.of(2L, 1L),
                 List.copyOf(
@@ -145,6 +147,8 @@ class JsonReaderTest {
             Cash        | Line               | not a declared subclass
             en_GB       | fi_FI              | cannot be built exactly
             [11,12]     | [11,12,13]         | cannot be built exactly
+            [11,12]     | [12,13]            | state.mixed[1]: it is unclear which old element
+            [11,12]     | [14,13]            | state.mixed[0]: it is unclear which old element
             """)
     void refusesWhatItWouldHaveToGuess(String from, String to, String problem) {
         String message = assertThrows(IllegalArgumentException.class, () -> read(edit(from, to)))
@@ -178,6 +182,28 @@ class JsonReaderTest {
         assertThrows(
                 IllegalArgumentException.class, () -> edited(old, "{'attributes':[{'name':'c','value':3}],'tags':{}}"));
         assertEquals(-0.0, edited(new double[] {-0.0, 1}, "[-0.0,2]")[0]);
+    }
+
+    @Test
+    void pairsElementsByTheirOrderOnlyIfNoClassDependsOnIt() {
+        Product mixed = new Product(List.of(new Attribute("a", 1), new Attribute("b", 2L)), Map.of());
+        Product uniform = new Product(List.of(new Attribute("a", 1L), new Attribute("b", 2L)), Map.of());
+        String renamed = "{'attributes':[{'name':'B','value':1},{'name':'A','value':4}],'tags':{}}";
+
+        assertEquals(
+                List.of(new Attribute("B", 1L), new Attribute("A", 4L)),
+                edited(uniform, renamed).attributes());
+        assertAmbiguous(mixed, renamed);
+        assertAmbiguous(new Object[] {1, 1L}, "[1]");
+        assertAmbiguous(new Object[] {Map.of("x", 1), Map.of("x", 2.0f)}, "[{'x':4},{'x':3}]");
+        assertAmbiguous(new Object[] {List.of(Optional.of(1)), List.of(Optional.of(2L))}, "[[4],[3]]");
+        assertEquals(List.of(2, 1L), List.of(edited(new Object[] {1, 1L}, "[2,1]")));
+    }
+
+    private static void assertAmbiguous(Object old, String json) {
+        String message = assertThrows(IllegalArgumentException.class, () -> edited(old, json))
+                .toString();
+        assertTrue(message.contains("it is unclear which old element"), message);
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.TransferOutcome;
@@ -23,13 +24,15 @@ import org.uitto.tls.internal.operator.OperatorAccess;
 final class AdminRequestHandler {
     private final NodeId self;
     private final OperatorAccess access;
+    private final JoinGuard joins;
     private final ActorRef<ReplicaInput> replica;
     private final ActorRef<RaftInput> raft;
     private final List<ActorRef<TransferOutcome>> transferWaiters = new ArrayList<>();
 
     /** @param replica receives Raft's replies to transfer requests, for {@link #onTransferReply} */
-    AdminRequestHandler(NodeId self, ActorRef<ReplicaInput> replica, ActorRef<RaftInput> raft, OperatorAccess access) {
-        this.access = access;
+    AdminRequestHandler(NodeId self, ActorRef<ReplicaInput> replica, ActorRef<RaftInput> raft, ActorSystem<?> system) {
+        this.access = OperatorAccess.get(system);
+        this.joins = JoinGuard.get(system);
         this.self = self;
         this.replica = replica;
         this.raft = raft;
@@ -62,9 +65,11 @@ final class AdminRequestHandler {
 
     /** Replies whether the change has started. Its progress is visible in the configuration. */
     void changeMembers(ChangeMembers request) {
-        Optional<String> refusal = access.refusal(request);
+        Optional<MembershipOutcome> refusal = access.refusal(request)
+                .map(reason -> MembershipOutcome.of(MembershipOutcome.Result.REFUSED, reason + "."))
+                .or(() -> joins.refusalOf(request.change()));
         if (refusal.isPresent()) {
-            request.replyTo().tell(MembershipOutcome.of(MembershipOutcome.Result.REFUSED, refusal.get() + "."));
+            request.replyTo().tell(refusal.get());
             return;
         }
         raft.tell(new RaftInput.ChangeMembers(

@@ -42,7 +42,6 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.StateMachineNotification;
 import org.uitto.store.internal.StoreException;
-import org.uitto.tls.internal.operator.OperatorAccess;
 
 /** The components that all phases of one {@link Replica} share. */
 final class ReplicaContext<Command, Event, State> {
@@ -164,7 +163,7 @@ final class ReplicaContext<Command, Event, State> {
         this.comparison =
                 new StateComparison(self, peers, this::requestRaftStatus, repair, rollout::onReport, applied, actor);
         this.outdatedLeader = new OldVersionLeaderStepDown(self, applied, raft, actor);
-        this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, OperatorAccess.get(system));
+        this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, system);
         this.versions = new OldVersionTracker(actor, applied, snapshots, rollout, memory, peers.checks());
         applied.observeVersions(versions);
         this.statuses = new StatusReporter<>(

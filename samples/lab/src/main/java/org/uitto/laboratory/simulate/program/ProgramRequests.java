@@ -42,7 +42,7 @@ final class ProgramRequests {
     final List<String> entityIds = new ArrayList<>(CommandGenerator.ENTITY_IDS);
     final CommandGenerator generator;
 
-    /** The entities for which {@code EntityRef.delete} was called. */
+    /** The entities for which {@code EntityRef.delete} was called, or that the operator has deleted. */
     final Set<String> deleted = new HashSet<>();
 
     /** Whether new commands may have idempotency keys. */

@@ -280,16 +280,24 @@ public final class ProgramWorkload implements Workload {
             cluster.count("OUTCOME: VIEW KEPT WORKING");
         }
         if (program.has(Operation.REBUILD)) {
-            history.models.forEach((id, model) -> new RepairChecker(cluster, id, model).check(expected -> {
-                int requestCount = client.requests.size();
-                View actual = awaitReply(operator(), id, Kind.GET);
-                client.requests.subList(requestCount, client.requests.size()).clear(); // No event explains this read.
-                HistoryChecker.requireEqual(
-                        "A repaired state is wrong", expected, HistoryChecker.withoutId(actual), id);
-                states.put(id, actual);
-                views.checkFinalStates(states);
-            }));
+            history.models.forEach((id, model) -> {
+                RepairChecker repairs = new RepairChecker(cluster, id, model);
+                repairs.check(expected -> checkRepaired(id, expected, states));
+                if (id.equals(client.entityIds.get(0))) {
+                    client.deleted.add(id);
+                    repairs.delete(expected -> checkRepaired(id, expected, states));
+                }
+            });
         }
+    }
+
+    private void checkRepaired(String id, View expected, Map<String, View> states) {
+        int requestCount = client.requests.size();
+        View actual = awaitReply(operator(), id, Kind.GET);
+        client.requests.subList(requestCount, client.requests.size()).clear(); // No event explains this read.
+        HistoryChecker.requireEqual("A repaired state is wrong", expected, HistoryChecker.withoutId(actual), id);
+        states.put(id, actual);
+        views.checkFinalStates(states);
     }
 
     private <T> List<T> readAll(Supplier<Source<T, ?>> source) {

@@ -9,7 +9,7 @@ import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
 
-/** Repairs an entity of a settled cluster and its {@link ReferenceModel}, and undoes the repair with a second one. */
+/** Repairs an entity of a settled cluster and its {@link ReferenceModel}, and undoes the repair with a second one; or deletes both. */
 record RepairChecker(EntityCluster cluster, String entityId, ReferenceModel model) {
     /** Passes the model's state after each repair to {@code comparison}. */
     void check(Consumer<View> comparison) {
@@ -23,17 +23,33 @@ record RepairChecker(EntityCluster cluster, String entityId, ReferenceModel mode
         }
         for (long repaired : new long[] {sum + 1, sum}) {
             Optional<String> edited = Optional.of(json.replace(field + sum, field + repaired));
-            Status status = cluster.retry(
-                            "A repair keeps failing",
-                            () -> client().repair(entityId, edited, Optional.empty())
-                                    .thenCompose(
-                                            preview -> client().repair(entityId, edited, Optional.of(preview.code()))))
-                    .status();
-            HistoryChecker.requireEqual("A repair was not committed", Status.CHANGED, status, entityId);
+            HistoryChecker.requireEqual("A repair was not committed", Status.CHANGED, commit(edited), entityId);
             model.repair(repaired);
             comparison.accept(model.view(read));
         }
         cluster.count("PROGRAM: REPAIR");
+    }
+
+    /** Deletes the entity as an operator, and passes the model's state to {@code comparison}. */
+    void delete(Consumer<View> comparison) {
+        Action read = Action.of(Kind.GET, 0);
+        if (model.view(read).sum() == 0) {
+            return; // The entity has no events.
+        }
+        HistoryChecker.requireEqual("A deletion was not committed", Status.CHANGED, commit(Optional.empty()), entityId);
+        model.delete();
+        comparison.accept(model.view(read));
+        HistoryChecker.requireEqual(
+                "A deleted entity still exists", Status.REFUSED, commit(Optional.empty()), entityId);
+        cluster.count("PROGRAM: OPERATOR_DELETE");
+    }
+
+    private Status commit(Optional<String> json) {
+        return cluster.retry(
+                        "A repair keeps failing",
+                        () -> client().repair(entityId, json, Optional.empty())
+                                .thenCompose(preview -> client().repair(entityId, json, Optional.of(preview.code()))))
+                .status();
     }
 
     private RebuildClient client() {

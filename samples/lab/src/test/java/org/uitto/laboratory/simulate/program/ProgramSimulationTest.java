@@ -47,7 +47,8 @@ class ProgramSimulationTest {
     @Tag("thorough")
     @Test
     void moreSeedsMatchTheModel() {
-        assertTrue(run(2, THOROUGH_SEEDS).containsAll(List.of("OPERATION: UPDATE", "PROGRAM: REPAIR")));
+        assertTrue(run(2, THOROUGH_SEEDS)
+                .containsAll(List.of("OPERATION: UPDATE", "PROGRAM: REPAIR", "PROGRAM: OPERATOR_DELETE")));
     }
 
     @Tag("thorough")

@@ -1,0 +1,84 @@
+package org.uitto.backup;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.SnapshotInfo;
+import org.uitto.replicated.internal.events.CommandDigest;
+
+/**
+ * Checksums of the latest data of a group in a chain of backups, which {@link LogComparison} compares with a replica.
+ *
+ * <p>Layout: the snapshot's index (varint) and checksum (4 bytes), and the same for the command. The events follow to the end, each with the distance
+ * from the previous index. No bytes stand for {@link #NONE}.
+ *
+ * @param snapshotIndex that of the chain's latest snapshot; 0 if there is none, or if an earlier release has written it
+ * @param command the last command; its index is 0 if none is known
+ * @param events the last commands with events, in order. There are several, because an erasure removes some from the replicas
+ */
+record LogFingerprint(long snapshotIndex, int snapshotChecksum, CommandDigest command, List<CommandDigest> events) {
+    static final int EVENT_COUNT = 32;
+    static final LogFingerprint NONE = new LogFingerprint(0, 0, new CommandDigest(0, 0), List.of());
+
+    LogFingerprint withSnapshot(SnapshotInfo snapshot) {
+        return new LogFingerprint(snapshot.position().index(), (int) snapshot.checksum(), command, events);
+    }
+
+    boolean hasSnapshot(Optional<SnapshotInfo> snapshot) {
+        return snapshot.map(info -> withSnapshot(info).equals(this)).orElse(snapshotIndex == 0);
+    }
+
+    LogFingerprint withEntries(List<EntryBatch> batches) {
+        return with(
+                CommandDigest.ofLastEntry(batches).orElse(command), CommandDigest.ofLastEvents(batches, EVENT_COUNT));
+    }
+
+    /** Adds commands of the same log, and keeps the latest. */
+    LogFingerprint with(CommandDigest otherCommand, List<CommandDigest> otherEvents) {
+        List<CommandDigest> all = Stream.concat(events.stream(), otherEvents.stream())
+                .distinct()
+                .sorted(Comparator.comparingLong(CommandDigest::index))
+                .toList();
+        return new LogFingerprint(
+                snapshotIndex,
+                snapshotChecksum,
+                otherCommand.index() > command.index() ? otherCommand : command,
+                List.copyOf(all.subList(Math.max(0, all.size() - EVENT_COUNT), all.size())));
+    }
+
+    byte[] toBytes() {
+        Output output = new Output(256, -1);
+        output.writeVarLong(snapshotIndex, true);
+        output.writeInt(snapshotChecksum);
+        output.writeVarLong(command.index(), true);
+        output.writeInt(command.checksum());
+        long previous = 0;
+        for (CommandDigest event : events) {
+            output.writeVarLong(event.index() - previous, true);
+            output.writeInt(event.checksum());
+            previous = event.index();
+        }
+        return equals(NONE) ? new byte[0] : output.toBytes();
+    }
+
+    static LogFingerprint ofBytes(byte[] bytes) {
+        if (bytes.length == 0) {
+            return NONE;
+        }
+        Input input = new Input(bytes);
+        long snapshotIndex = input.readVarLong(true);
+        int snapshotChecksum = input.readInt();
+        CommandDigest command = new CommandDigest(input.readVarLong(true), input.readInt());
+        List<CommandDigest> events = new ArrayList<>();
+        for (long index = 0; !input.end(); ) {
+            index += input.readVarLong(true);
+            events.add(new CommandDigest(index, input.readInt()));
+        }
+        return new LogFingerprint(snapshotIndex, snapshotChecksum, command, events);
+    }
+}

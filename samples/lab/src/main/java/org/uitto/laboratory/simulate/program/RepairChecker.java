@@ -1,8 +1,10 @@
 package org.uitto.laboratory.simulate.program;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.uitto.entity.internal.rebuild.RebuildClient;
+import org.uitto.entity.internal.rebuild.RebuildCommand.RepairReply;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.program.Values.Action;
@@ -46,10 +48,13 @@ record RepairChecker(EntityCluster cluster, String entityId, ReferenceModel mode
 
     private Status commit(Optional<String> json) {
         return cluster.retry(
-                        "A repair keeps failing",
-                        () -> client().repair(entityId, json, Optional.empty())
-                                .thenCompose(preview -> client().repair(entityId, json, Optional.of(preview.code()))))
-                .status();
+                "A repair keeps failing",
+                () -> client().repair(entityId, json, Optional.empty())
+                        .thenCompose(preview -> client().repair(entityId, json, Optional.of(preview.code())))
+                        .thenApply(RepairReply::status)
+                        .exceptionallyCompose(failure -> failure.toString().endsWith("it does not exist")
+                                ? CompletableFuture.completedFuture(Status.REFUSED)
+                                : CompletableFuture.failedFuture(failure)));
     }
 
     private RebuildClient client() {

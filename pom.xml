@@ -42,6 +42,7 @@
     <module>samples/lab</module>
     <module>samples</module>
     <module>samples/spring-boot</module>
+    <module>samples/conduit</module>
   </modules>
 
   <properties>

@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>Uitto BOM</name>
-  <description>The versions of Uitto's modules.</description>
+  <description>The versions of Uitto's modules, and of the Pekko test kit that matches them.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -40,6 +40,7 @@
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-examples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-lab</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-samples</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_2.13</artifactId><version>1.7.0</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -149,6 +149,27 @@ class PublicApiRules {
                         .toList());
     }
 
+    @ArchTest
+    static void recordsUseOnlyThePublicApi(JavaClasses all) throws Exception {
+        Set<JavaClass> api = apiTypes(all);
+        Set<JavaClass> own = all.getPackage("org.uitto.entity.records").getClasses();
+
+        assertEquals(
+                List.of(),
+                own.stream()
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                        .filter(used ->
+                                used.getName().startsWith("org.uitto.") && !own.contains(used) && !api.contains(used))
+                        .toList());
+        assertEquals(
+                List.of(),
+                own.stream()
+                        .flatMap(type -> type.getAccessesFromSelf().stream())
+                        .filter(access -> access.getTarget().isAnnotatedWith(InternalApi.class))
+                        .toList());
+    }
+
     /** Exceptions, deprecated types and the plugins that settings name are exempt. */
     @ArchTest
     static void everyOtherPublicTypeIsMarkedAsInternal(JavaClasses all) throws Exception {

@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The BOM and the Spring Boot sample lack our parent, so nothing else keeps them in step with the build. */
+/** The BOM and the Spring Boot samples lack our parent, so nothing else keeps them in step with the build. */
 class BomTest {
     private static final String BOM = "runtime/bom";
 
@@ -40,14 +42,15 @@ class BomTest {
         assertEquals(published, new TreeSet<>(found(entry, pomOf(BOM))), "Update " + BOM + "/pom.xml");
     }
 
-    @Test
-    void theSpringBootSampleHasTheChecksOfTheOtherModules() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"samples/spring-boot", "samples/conduit"})
+    void aSpringBootSampleHasTheChecksOfTheOtherModules(String module) throws IOException {
         String parent = pomOf(".");
         for (String tool : List.of("errorprone", "nullaway", "palantir-java-format")) {
             String version = found("<" + tool + ".version>(.*)</", parent).get(0);
             parent = parent.replace("${" + tool + ".version}", version);
         }
-        String sample = pomOf("samples/spring-boot").replaceAll("\\s+", " ");
+        String sample = pomOf(module).replaceAll("\\s+", " ");
 
         for (String part : List.of(
                 "<arg>-XDcompilePolicy.*?</annotationProcessorPaths>",
@@ -56,6 +59,13 @@ class BomTest {
             String regex = "(" + part + ")";
             assertEquals(found(regex, parent.replaceAll("\\s+", " ")).get(0), String.join("", found(regex, sample)));
         }
+    }
+
+    @Test
+    void managesTheTestKitInTheVersionOfPekko() throws IOException {
+        assertEquals(
+                found("<pekko.version>(.*)</", pomOf(".")).subList(0, 1),
+                found("pekko-actor-testkit-typed_2.13</artifactId><version>(.*)</version>", pomOf(BOM)));
     }
 
     @Test

@@ -402,6 +402,16 @@ class ExportCommandTest {
                 {"id":"note-1","key":["<\\u000a\\"","1970-01-01T00:00:01Z",-0.5],"value":{"text":"<\\u000a\\""}}
                 """, query("by-text --descending --limit 1").out());
         assertEquals("1199\n", query("by-text --prefix 007 --count").out());
+        assertEquals(List.of("note-1198", "note-1199"), column(query("by-text --prefix 007 --skip 1197"), "/id"));
+        assertEquals("2\n", query("by-text --prefix 007 --skip 1197 --count").out());
+        assertEquals(
+                List.of("note-0", "note-1", "note-2"),
+                column(query("by-text --any-of none 007 <\n\" --to 1970-01-01T00:00:02Z"), "/id"));
+        assertEquals(column(query("mixed"), "/key/0"), column(query("mixed --distinct"), ""));
+        assertEquals(
+                column(query("by-text --prefix 007 --descending"), "/key/1"),
+                column(query("by-text --prefix 007 --descending --distinct"), ""));
+        assertEquals(2, query("by-text --distinct --skip 1").exitCode());
         assertEquals(
                 List.of("note-3", "note-4"),
                 column(

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.internal.actor.EntityActor;
 
 /**
@@ -25,6 +26,11 @@ public final class EntityContext<Command> {
     /** Returns the entity id. */
     public String getEntityId() {
         return actor.entityId();
+    }
+
+    /** Returns the actor system of the node. */
+    public ActorSystem<?> getSystem() {
+        return actor.system();
     }
 
     /** The Scala name of {@link #getEntityTypeKey}. */

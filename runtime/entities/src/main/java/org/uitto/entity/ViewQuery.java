@@ -204,7 +204,7 @@ public final class ViewQuery<Value> {
         return reader.distinct(range, limit, options, timeout);
     }
 
-    /** Counts the rows without reading their values. With the disk store or {@link #prefixes}, the time grows with their number. */
+    /** Counts the rows without reading their values. With the disk store, the first count of a range and one of {@link #prefixes} read the keys. */
     public CompletionStage<Long> count(Duration timeout) {
         return reader.count(range, options, timeout);
     }

@@ -1,5 +1,6 @@
 package org.uitto.spring;
 
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.pattern.StatusReply.ErrorMessage;
@@ -62,6 +63,10 @@ final class ProblemResponses {
                 : " The request may have taken effect, or a part of it. Repeat it only with the same idempotency key.";
         if (failure instanceof ReplicationException.IdempotencyKeyReused) {
             return response(422, "The idempotency key was already used for a different request.", isRead);
+        } else if (failure instanceof ReplicationException.DuplicateKey duplicate) {
+            var response = response(409, "The value of " + duplicate.constraint() + " is already in use.", false);
+            Objects.requireNonNull(response.getBody()).setProperty("constraint", duplicate.constraint());
+            return response;
         } else if (failure instanceof ReplicationException.AlreadyHandled) {
             return response(409, "The request has already taken effect, but its result is not available.", false);
         } else if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {
@@ -72,6 +77,7 @@ final class ProblemResponses {
         boolean isTemporary = !(failure instanceof ReplicationException.Rejected)
                 || failure instanceof ReplicationException.OutboxFull
                 || failure instanceof ReplicationException.SlicesMoved
+                || failure instanceof ReplicationException.UniqueUnavailable
                 || (failure instanceof ReplicationException.ViewUnavailable view && view.isBuilding());
         return isTemporary
                 ? response(503, "The service is temporarily unavailable." + advice, isRead)

@@ -85,7 +85,8 @@ final class SpringSettings {
         List<String> words = isVariable
                 ? List.of(name.toLowerCase(Locale.ROOT).split("[_.]+", 0))
                 : WORD.matcher(name).results().map(MatchResult::group).toList();
-        if (words.size() > 1 && ROOTS.contains(words.get(0).toLowerCase(Locale.ROOT))) {
+        boolean isOfTheStarter = String.join(".", words).equalsIgnoreCase(EnabledCondition.PROPERTY);
+        if (!isOfTheStarter && words.size() > 1 && ROOTS.contains(words.get(0).toLowerCase(Locale.ROOT))) {
             Object origin = isVariable ? "the environment variable " + name : OriginLookup.getOrigin(source, name);
             Object value = Objects.requireNonNullElse(source.getProperty(name), "");
             tree.put(words, new Property(source, isVariable, value, Objects.toString(origin, source.getName())));

@@ -12,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.metrics.UittoMetrics;
@@ -20,9 +21,10 @@ import org.uitto.tracing.UittoTracing;
 /**
  * Starts an actor system from the properties {@code uitto.*} and {@code pekko.*}, and hosts each bean of type
  * {@link org.uitto.entity.Entity} or {@link org.uitto.ReplicatedActor} in it. Provides {@link ActorSystem}, {@link Raft} and
- * {@link ClusterSharding} as beans.
+ * {@link ClusterSharding} as beans. With {@code uitto.enabled=false}, it does nothing.
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
+@Conditional(EnabledCondition.class)
 public final class UittoAutoConfiguration {
     UittoAutoConfiguration() {}
 

@@ -5,20 +5,26 @@ import java.lang.annotation.Inherited;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.annotation.AliasFor;
 
 /**
  * A {@link SpringBootTest} whose application is a cluster of one node, on a free loopback port and with its data in a temporary directory.
- * It overrides the application's addresses, storage, TLS and backups. Test classes that share a cached context share its entities.
+ * It overrides the application's addresses, storage, TLS and backups. Tests that share a cached context share its entities, unless they ask for a
+ * {@link #freshNode}.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @SpringBootTest
 @Import(TemporaryNodeSettings.class)
+@ExtendWith(FreshNodeExtension.class)
 public @interface UittoTest {
+    /** Returns whether each test starts the application again, with no entities. It needs JUnit Jupiter. */
+    boolean freshNode() default false;
+
     /** Returns further properties, as {@code key=value}. */
     @AliasFor(annotation = SpringBootTest.class)
     String[] properties() default {};

@@ -46,6 +46,8 @@ class ProblemResponsesTest {
             Map.entry(new ReplicationException.MemoryLimitReached(SECRET), 507),
             Map.entry(new ReplicationException.IdempotencyKeyReused(SECRET), 422),
             Map.entry(new ReplicationException.AlreadyHandled(SECRET), 409),
+            Map.entry(new ReplicationException.DuplicateKey(SECRET, "email"), 409),
+            Map.entry(new ReplicationException.UniqueUnavailable(SECRET), 503),
             Map.entry(new ReplicationException.UnknownOutcome(SECRET), 504));
 
     private final ProblemResponses responses = new ProblemResponses();
@@ -61,7 +63,11 @@ class ProblemResponsesTest {
 
             ProblemDetail problem = Objects.requireNonNull(response.getBody());
             assertEquals(expected.getValue(), problem.getStatus(), expected.getKey()::toString);
-            assertEquals(Map.of("retrySafe", false), problem.getProperties());
+            assertEquals(
+                    expected.getKey() instanceof ReplicationException.DuplicateKey
+                            ? Map.of("retrySafe", false, "constraint", "email")
+                            : Map.of("retrySafe", false),
+                    problem.getProperties());
             assertFalse(problem.toString().contains("no effect"), "An earlier call of the request may have had one");
             assertFalse(response.getHeaders().containsKey("Retry-After"));
             assertFalse(problem.toString().contains(SECRET));

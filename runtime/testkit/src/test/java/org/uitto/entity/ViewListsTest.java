@@ -104,6 +104,24 @@ class ViewListsTest {
         }
     }
 
+    @Test
+    void cachedCountsOfTheDiskStoreFollowWrittenAndUnwrittenChanges() {
+        start(true, TAGGED);
+        for (int round = 0; round < 150; round++) {
+            write(random.nextInt(40) + "-id", random.nextInt(round < 100 ? 20 : 3));
+            List<ViewRow<Integer>> expected = expectedRows();
+            int skip = random.nextInt(expected.size() + 1);
+
+            assertEquals(expected.size(), cluster.join(all().count(TIMEOUT)));
+            assertEquals(
+                    expected.stream().skip(skip).limit(2).toList(),
+                    cluster.join(all().skip(skip).page(2, TIMEOUT)).rows());
+            if (round % 3 == 0) {
+                checkRandomQuery();
+            }
+        }
+    }
+
     private void checkRandomQuery() {
         List<ViewRow<Integer>> expected = new ArrayList<>(expectedRows());
         ViewQuery<Integer> query = all();

@@ -43,7 +43,8 @@ class PageCodeTest {
                     "samples/etcd",
                     "samples/examples",
                     "samples/lab",
-                    "samples/spring-boot")
+                    "samples/spring-boot",
+                    "samples/conduit")
             .stream()
             .map(Path.of("..")::resolve)
             .toList();
@@ -82,6 +83,7 @@ class PageCodeTest {
     void mavenCommandsNameOnlyExistingTargets() throws IOException {
         String poms = Files.readString(Path.of("../pom.xml"))
                 + Files.readString(Path.of("../runtime/pom.xml"))
+                + Files.readString(Path.of("conduit/pom.xml"))
                 + Files.readString(Path.of("pom.xml"));
 
         for (Block block : Block.all()) {

@@ -91,7 +91,8 @@ class PageLinksTest {
                 "samples/examples/src",
                 "samples/lab/src",
                 "runtime/spring-boot/src",
-                "samples/spring-boot/src"));
+                "samples/spring-boot/src",
+                "samples/conduit/src"));
         NestedModules.FOLDERS.forEach(module -> folders.add(module + "/src"));
         for (String folder : folders) {
             try (Stream<Path> files = Files.walk(TOP.resolve(folder))) {

@@ -2,20 +2,24 @@ package org.uitto.tools.operations;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityInspection;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.internal.rebuild.ExportPage;
+import org.uitto.entity.internal.rebuild.JsonWriter;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.tools.commandline.JsonLine;
@@ -52,6 +56,13 @@ public final class QueryCommand extends ScanCommand {
     private List<String> prefix = new ArrayList<>();
 
     @Option(
+            names = "--any-of",
+            arity = "1..*",
+            paramLabel = "PART",
+            description = "Alternatives for one more part of the prefix. Their rows are merged by the rest of the key.")
+    private List<String> anyOf = new ArrayList<>();
+
+    @Option(
             names = "--from",
             arity = "1..*",
             paramLabel = "PART",
@@ -76,6 +87,12 @@ public final class QueryCommand extends ScanCommand {
     @Option(names = "--count", description = "Print only the number of rows.")
     private boolean count;
 
+    @Option(names = "--skip", paramLabel = "ROWS", description = "Start after this many rows.")
+    private int skip;
+
+    @Option(names = "--distinct", description = "Print only the different values of the part after the prefix.")
+    private boolean distinct;
+
     @Override
     int protocolVersion() {
         return ProtocolVersion.FIFTH;
@@ -83,13 +100,19 @@ public final class QueryCommand extends ScanCommand {
 
     @Override
     Source<ExportPage, ?> pages(ActorSystem<?> system, EntityTypeKey<?> key) {
-        boolean isSelective = Stream.of(prefix, from, after, to, until).anyMatch(parts -> !parts.isEmpty());
+        boolean isSelective = Stream.of(prefix, anyOf, from, after, to, until).anyMatch(parts -> !parts.isEmpty());
         require(from.isEmpty() || after.isEmpty(), "Give either --from or --after.");
         require(to.isEmpty() || until.isEmpty(), "Give either --to or --until.");
         require(limit > 0, "--limit must be at least 1.");
+        require(
+                skip >= 0 && skip <= ViewQuery.MAX_SKIPPED_ROWS,
+                "--skip must be from 0 to " + ViewQuery.MAX_SKIPPED_ROWS + ".");
+        require(
+                !distinct || (anyOf.isEmpty() && skip == 0 && !count),
+                "--distinct cannot be combined with --any-of, --skip or --count.");
         if (view == null) {
             require(
-                    !(isSelective || descending || count || limit < Long.MAX_VALUE),
+                    !(isSelective || descending || count || distinct || skip > 0 || limit < Long.MAX_VALUE),
                     "These options need a VIEW, directly after TYPE.");
             return single(viewsOf(system));
         }
@@ -101,9 +124,12 @@ public final class QueryCommand extends ScanCommand {
         if (isSelective) {
             explainIfEmpty(query, all);
         }
-        if (count) {
-            long rowCount =
-                    Math.min(limit, query.count(TIMEOUT).toCompletableFuture().join());
+        if (distinct) {
+            return distinctValues(query);
+        } else if (count) {
+            long rowCount = Math.min(
+                    limit,
+                    Math.max(0, query.count(TIMEOUT).toCompletableFuture().join() - skip));
             return single(List.of(
                     format.isJson() ? new JsonLine().put("count", rowCount).toString() : Long.toString(rowCount)));
         }
@@ -111,13 +137,32 @@ public final class QueryCommand extends ScanCommand {
         CompletableFuture<Long> total = limit == Long.MAX_VALUE && Terminal.isErrors()
                 ? query.count(TIMEOUT).exceptionally(failure -> limit).toCompletableFuture()
                 : new CompletableFuture<>();
-        AtomicLong printed = new AtomicLong();
+        AtomicLong printed = new AtomicLong(limit == Long.MAX_VALUE ? skip : 0);
         return EntityInspection.exportOf(system, key)
-                .rows(query.source(TIMEOUT).take(limit))
+                .rows(query.skip(skip).source(TIMEOUT).take(limit))
                 .map(page -> new ExportPage(
                         page.lines(),
                         page.omissionCount(),
                         (double) printed.addAndGet(page.lines().size()) / total.getNow(limit)));
+    }
+
+    private Source<ExportPage, ?> distinctValues(ViewQuery<StoredValue> query) {
+        int pageSize = (int) Math.min(limit, ViewQuery.MAX_PAGE_ROWS);
+        return Source.<ViewQuery<StoredValue>, List<String>>unfoldAsync(
+                        query,
+                        rest -> rest.distinct(pageSize, TIMEOUT).thenApply(values -> {
+                            if (values.isEmpty()) {
+                                return Optional.empty();
+                            }
+                            @Nullable Object[] last = {values.get(values.size() - 1)};
+                            return Optional.of(Pair.create(
+                                    descending ? rest.until(last) : rest.after(last),
+                                    values.stream().map(JsonWriter::toJson).toList()));
+                        }))
+                .mapConcat(lines -> lines)
+                .take(limit)
+                .grouped(pageSize)
+                .map(lines -> new ExportPage(lines, 0, 0));
     }
 
     private static void require(boolean condition, String otherwise) {
@@ -134,6 +179,21 @@ public final class QueryCommand extends ScanCommand {
         KeyParser parser = new KeyParser(all, TIMEOUT);
         @Nullable Object[] first = parser.parse(new Object[0], prefix);
         ViewQuery<StoredValue> query = all.prefix(first);
+        if (!anyOf.isEmpty()) {
+            List<Key> prefixes = new ArrayList<>();
+            for (String text : anyOf) {
+                @Nullable Object[] parts = Arrays.copyOf(first, first.length + 1);
+                parts[first.length] = parser.parse(first, List.of(text))[0];
+                prefixes.add(Key.of(parts));
+            }
+            query = all.prefixes(prefixes);
+            // The bounds take their kinds from a prefix that has rows.
+            first = firstKey(query)
+                    .orElse(prefixes.get(0))
+                    .parts()
+                    .subList(0, first.length + 1)
+                    .toArray();
+        }
         query = from.isEmpty() ? query : query.from(parser.parse(first, from));
         query = after.isEmpty() ? query : query.after(parser.parse(first, after));
         query = to.isEmpty() ? query : query.to(parser.parse(first, to));
@@ -145,15 +205,15 @@ public final class QueryCommand extends ScanCommand {
     private void explainIfEmpty(ViewQuery<?> query, ViewQuery<?> all) {
         if (firstKey(query).isEmpty()) {
             firstKey(all)
-                    .ifPresent(key ->
-                            printError("No row matches. The view's first key is " + LineEscaper.ofData(key) + "."));
+                    .ifPresent(key -> printError(
+                            "No row matches. The view's first key is " + LineEscaper.ofData(key.toString()) + "."));
         }
     }
 
-    private static Optional<String> firstKey(ViewQuery<?> query) {
+    private static Optional<Key> firstKey(ViewQuery<?> query) {
         return query.page(1, TIMEOUT).toCompletableFuture().join().rows().stream()
                 .findFirst()
-                .map(row -> row.key().toString());
+                .map(row -> row.key());
     }
 
     /** Returns a line for each version of each view, with the worst status among the replicas. */

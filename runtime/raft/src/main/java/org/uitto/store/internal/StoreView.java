@@ -2,6 +2,7 @@ package org.uitto.store.internal;
 
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ public interface StoreView extends AutoCloseable {
         } else {
             scan(from, until, (key, value) -> visitor.test(key));
         }
+    }
+
+    /** Runs a query that makes many short scans, one after another on this thread. They may share an iterator of the view that it receives. */
+    default <T> T withSharedIterator(Function<StoreView, T> query) {
+        return query.apply(this);
     }
 
     /** Releases the data that only this view retains. Idempotent, and does not wait for reads in progress. */

@@ -19,7 +19,7 @@ import org.uitto.rocksdb.internal.EmptyRanges.Range;
  * So a scan that meets many records their range, and later scans seek past it.
  */
 final class RocksScan {
-    private static final int MAX_DELETED_KEYS = 200;
+    static final int MAX_DELETED_KEYS = 200;
     private static final int UNLIMITED = 0;
 
     private final RocksDB db;
@@ -43,10 +43,15 @@ final class RocksScan {
         this.visitor = visitor;
     }
 
-    void run(Range range) throws RocksDBException {
+    /** @param shared an iterator without bounds that stops after {@link #MAX_DELETED_KEYS}; null to create one */
+    void run(Range range, @Nullable RocksIterator shared) throws RocksDBException {
         while (!isStopped && !restOf(range).isEmpty()) {
             try {
-                iterate(restOf(range), MAX_DELETED_KEYS, this::visit);
+                if (shared == null) {
+                    iterate(restOf(range), MAX_DELETED_KEYS, this::visit);
+                } else {
+                    iterateShared(restOf(range), shared);
+                }
                 return;
             } catch (RocksDBException e) {
                 if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
@@ -92,6 +97,27 @@ final class RocksScan {
         }
         empty.add(rest);
         isStopped = true;
+    }
+
+    private void iterateShared(Range range, RocksIterator entries) throws RocksDBException {
+        if (isDescending) {
+            entries.seekForPrev(range.until());
+        } else {
+            entries.seek(range.from());
+        }
+        while (entries.isValid()) {
+            byte[] key = entries.key();
+            boolean isBelowEnd = Arrays.compareUnsigned(key, range.until()) < 0;
+            boolean isPastRange = isDescending ? Arrays.compareUnsigned(key, range.from()) < 0 : !isBelowEnd;
+            if (isPastRange || (isBelowEnd && !visit(key, entries::value))) {
+                return;
+            } else if (isDescending) {
+                entries.prev();
+            } else {
+                entries.next();
+            }
+        }
+        entries.status();
     }
 
     /** Returns whether {@code action} has stopped the iteration. */

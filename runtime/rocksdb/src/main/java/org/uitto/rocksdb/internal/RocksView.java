@@ -9,11 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 import org.uitto.store.internal.StoreView;
 
@@ -60,6 +62,7 @@ final class RocksView implements StoreView {
     private final EmptyRanges emptyRanges;
     private final LongAdder reads;
     private final Cleaner.Cleanable cleanable;
+    private final @Nullable RocksIterator shared;
 
     RocksView(RocksStore store, Handle handle, EmptyRanges emptyRanges, LongAdder reads) {
         this.store = store;
@@ -67,6 +70,27 @@ final class RocksView implements StoreView {
         this.emptyRanges = emptyRanges;
         this.reads = reads;
         this.cleanable = CLEANER.register(this, handle::close);
+        this.shared = null;
+    }
+
+    private RocksView(RocksView view, RocksIterator shared) {
+        this.store = view.store;
+        this.handle = view.handle;
+        this.emptyRanges = view.emptyRanges;
+        this.reads = view.reads;
+        this.cleanable = view.cleanable;
+        this.shared = shared;
+    }
+
+    @Override
+    public <T> T withSharedIterator(Function<StoreView, T> query) {
+        return read(db -> {
+            try (ReadOptions options =
+                            new ReadOptions(handle.options).setMaxSkippableInternalKeys(RocksScan.MAX_DELETED_KEYS);
+                    RocksIterator entries = db.newIterator(options)) {
+                return query.apply(new RocksView(this, entries));
+            }
+        });
     }
 
     @Override
@@ -100,7 +124,7 @@ final class RocksView implements StoreView {
     private void scan(byte[] from, byte[] until, boolean isDescending, BiPredicate<byte[], Supplier<byte[]>> visitor) {
         read(db -> {
             new RocksScan(db, handle.options, emptyRanges, isDescending, visitor)
-                    .run(new EmptyRanges.Range(from, until));
+                    .run(new EmptyRanges.Range(from, until), shared);
             return true;
         });
     }

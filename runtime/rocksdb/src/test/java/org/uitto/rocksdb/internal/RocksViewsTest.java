@@ -115,6 +115,34 @@ class RocksViewsTest {
 
     @Tag("thorough")
     @Test
+    void listQueriesPassDeletedAndUnwrittenRows() throws IOException {
+        ViewQuery<Summary> all = startWithRows(0).query(BY_NAME);
+        List<String> kept = create(1_500);
+        ViewQuery<Summary> merged =
+                all.prefixes(kept.stream().map(id -> Key.of("name " + id)).toList());
+        for (int round = 0; round < 3; round++) {
+            snapshot();
+            List<String> moved = kept.subList(100, 400);
+            moved.stream().map(id -> startRename(id, "z")).toList().forEach(RocksViewsTest::join);
+            moved.clear();
+            List<String> names =
+                    new ArrayList<>(kept.stream().map(id -> "name " + id).toList());
+            names.add("z");
+
+            assertEquals(kept.size(), join(all.until("z").count(TIMEOUT)));
+            assertEquals(kept.size(), join(merged.count(TIMEOUT)));
+            assertEquals(kept, idsIn(merged));
+            assertEquals(kept.subList(550, kept.size()), idsIn(all.until("z").skip(550)));
+            assertEquals(List.of(kept.get(0)), idsIn(all.descending().skip(1_499)));
+            assertEquals(List.of(kept.get(0)), idsIn(merged.descending().skip(kept.size() - 1)));
+            assertEquals(names, join(all.distinct(2_000, TIMEOUT)));
+            Collections.reverse(names);
+            assertEquals(names, join(all.descending().distinct(2_000, TIMEOUT)));
+        }
+    }
+
+    @Tag("thorough")
+    @Test
     void rowsAreBuiltSplitAndErased() throws IOException {
         start();
         List<String> ids = create(12_000);

@@ -22,6 +22,8 @@ import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.records.Records;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
@@ -75,6 +77,11 @@ public final class EntityRun {
     /** Returns the query that a client has. Pass its results to {@link #await}. They are not retried, and so may fail because of a fault. */
     public <Value> ViewQuery<Value> query(View<?, Value> view) {
         return ClusterSharding.get(cluster.system().system()).query(view);
+    }
+
+    /** Returns the records that a client has. Pass the results to {@link #await}. They may fail because of a fault. */
+    public <T> Records<T> records(EntityTypeKey<RecordCommand<T>> typeKey) {
+        return Records.of(cluster.system().system(), typeKey);
     }
 
     /** Returns all rows of a view, in order. Waits for the end of any fault that prevents that. */

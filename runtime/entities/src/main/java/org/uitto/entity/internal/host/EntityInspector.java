@@ -115,8 +115,10 @@ public final class EntityInspector<Command> {
     }
 
     private static List<Class<?>> classesOf(ReplicatedBehavior<?, ?, ?> behavior) {
-        Object emptyState = storedEmptyState(HandlerRunner.ofEntity(behavior));
-        return emptyState == null ? List.of(behavior.getClass()) : List.of(behavior.getClass(), emptyState.getClass());
+        HandlerRunner<?, ?, ?> runner = HandlerRunner.ofEntity(behavior);
+        Object emptyState = storedEmptyState(runner);
+        Class<?> stateClass = emptyState == null ? runner.stateClass() : emptyState.getClass();
+        return stateClass == Object.class ? List.of(behavior.getClass()) : List.of(behavior.getClass(), stateClass);
     }
 
     /** Returns the behavior of a real entity, and throws a {@link ConfigurationException} until one is serializable. */

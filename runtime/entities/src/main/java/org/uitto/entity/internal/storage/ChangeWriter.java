@@ -95,6 +95,7 @@ final class ChangeWriter {
             }
             views.write(batch);
         });
+        views.onWritten();
         return new Write(number, null, error);
     }
 

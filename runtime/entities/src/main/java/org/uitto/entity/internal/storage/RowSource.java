@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,14 @@ record RowSource(
             }
         }
         merge.visitRecentUpTo(isDescending ? from : until);
+    }
+
+    /** Runs a query that makes many short visits, one after another. */
+    <T> T withSharedIterator(Function<RowSource, T> query) {
+        return stored == null
+                ? query.apply(this)
+                : stored.withSharedIterator(
+                        shared -> query.apply(new RowSource(key, slices, recent, hasOnlyRecent, shared, codec)));
     }
 
     private Found ofStore(byte[] rowKey, byte[] value) {

@@ -77,6 +77,9 @@ final class StoredView {
     /** The end of the slices that the pass has yet to check, exclusive. */
     private int uncheckedEnd;
 
+    /** The counts of the store after the write that is in progress. */
+    private @Nullable StoredRowCounts nextCounts;
+
     StoredView(ViewState state, DiskStore store, ViewFunctions functions) {
         this.state = state;
         this.keys = state.keys;
@@ -172,6 +175,7 @@ final class StoredView {
     private void store(List<Update> updates) {
         if (!updates.isEmpty()) {
             store.copy.write(batch -> write(updates, batch));
+            onWritten();
         }
         if (updates.stream().anyMatch(update -> update.rows.failureIn(keys) != null)) {
             state.failureCount.incrementAndGet();
@@ -225,6 +229,8 @@ final class StoredView {
 
     /** Replaces the stored rows of some entities. The store inserts keys much faster in their order, which the lists already have. */
     void write(List<Update> updates, KeyValueStore.Batch batch) {
+        StoredRowCounts counts = state.counts;
+        nextCounts = counts != null && store.copy.read(counts::isOf) ? counts.copy() : null;
         List<RowChange> changes = new ArrayList<>();
         for (int first = 0; first < updates.size(); first += MAX_KEYS_PER_STEP) {
             List<Update> some = updates.subList(first, Math.min(updates.size(), first + MAX_KEYS_PER_STEP));
@@ -238,6 +244,9 @@ final class StoredView {
                 byte[] list = replace(oldList, some.get(i).rows, changes);
                 if (!Arrays.equals(list, oldList)) {
                     new RowChange(entityKeys.get(i), list).addTo(batch);
+                    if (nextCounts != null) {
+                        nextCounts.onReplaced(some.get(i).slice, keysIn(oldList), some.get(i).rows);
+                    }
                 }
             }
             if (changes.size() >= MAX_SORTED_CHANGES || first + some.size() == updates.size()) {
@@ -246,6 +255,12 @@ final class StoredView {
                 changes.clear();
             }
         }
+    }
+
+    /** Called when the store has applied the batch of a {@link #write}. */
+    void onWritten() {
+        state.counts = nextCounts == null ? null : store.copy.read(nextCounts::validFor);
+        nextCounts = null;
     }
 
     /** Adds the changes that replace the rows of a list, and returns the new list. */
@@ -298,7 +313,7 @@ final class StoredView {
                         .array();
     }
 
-    private static List<byte[]> keysIn(byte @Nullable [] list) {
+    static List<byte[]> keysIn(byte @Nullable [] list) {
         List<byte[]> found = new ArrayList<>(1);
         if (list != null) {
             Input input = new Input(list, Integer.BYTES, list.length - Integer.BYTES);

@@ -118,8 +118,13 @@ final class StoredViews {
         updates.clear();
     }
 
+    void onWritten() {
+        maintained.forEach(StoredView::onWritten);
+    }
+
     /** Makes the next checkpoint purge all rows, because an erased entity's former keys are unknown. */
     void purgeAtCheckpoint() {
+        maintained.forEach(view -> view.state.counts = null); // They hold keys.
         if (!maintained.isEmpty()) {
             store.copy.purgeAtCheckpoint(ALL_KEYS);
         }

@@ -3,7 +3,7 @@ package org.uitto.entity.internal.storage;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.kryo.RestingValue;
 import scala.Option;
@@ -58,6 +58,12 @@ record ViewRows(EntityMap<EntityRows> byEntity, TreeMap<byte[], ViewRows.Value> 
         return byKey.rangeImpl(Option.empty(), Option.apply(key)).size();
     }
 
+    int countIn(byte[] from, byte[] until) {
+        return ORDER.compare(from, until) >= 0
+                ? 0
+                : byKey.rangeImpl(Option.apply(from), Option.apply(until)).size();
+    }
+
     /** Returns the key that has {@code index} lower ones. */
     byte[] keyAt(int index) {
         return byKey.drop(index).firstKey();
@@ -69,11 +75,29 @@ record ViewRows(EntityMap<EntityRows> byEntity, TreeMap<byte[], ViewRows.Value> 
             return CollectionConverters.asJava(
                     byKey.iteratorFrom(from).takeWhile(row -> ORDER.compare(row._1(), until) < 0));
         }
-        return Stream.iterate(
-                        byKey.maxBefore(until),
-                        row -> row.isDefined() && ORDER.compare(row.get()._1(), from) >= 0,
-                        row -> byKey.maxBefore(row.get()._1()))
-                .map(Option::get)
-                .iterator();
+        return new Iterator<>() {
+            private byte[] end = until;
+            private @Nullable Option<Tuple2<byte[], Value>> next;
+
+            private Option<Tuple2<byte[], Value>> peek() {
+                if (next == null) {
+                    next = byKey.maxBefore(end);
+                }
+                return next;
+            }
+
+            @Override
+            public boolean hasNext() {
+                return peek().isDefined() && ORDER.compare(peek().get()._1(), from) >= 0;
+            }
+
+            @Override
+            public Tuple2<byte[], Value> next() {
+                Tuple2<byte[], Value> row = peek().get();
+                end = row._1();
+                next = null;
+                return row;
+            }
+        };
     }
 }

@@ -32,6 +32,7 @@ final class ViewScan {
     private final ViewRange range;
     private final boolean isCount;
     private final int limit;
+    private final int segmentRows;
     private final List<ViewReply.Row> rows = new ArrayList<>();
     private byte[] lastPosition = {};
     private int examinedCount;
@@ -39,7 +40,9 @@ final class ViewScan {
     private int lengthBytes;
     private boolean isStopped;
 
-    ViewScan(RowSource source, ViewState view, ExtendedViewRequest<?> request) {
+    /** @param segmentRows see {@link StoredRowCounts} */
+    ViewScan(RowSource source, ViewState view, ExtendedViewRequest<?> request, int segmentRows) {
+        this.segmentRows = segmentRows;
         ViewRequest<?> basic = request.basic();
         this.source = source;
         this.view = view;
@@ -56,9 +59,14 @@ final class ViewScan {
         if (request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT) {
             addDistinct(noValue);
         } else if (range.isMerged()) {
-            addMerged();
+            boolean isTotal = limit == Integer.MAX_VALUE && request.through().length == 0 && range.after().length == 0;
+            if (!isTotal || !countUnmerged()) {
+                addMerged();
+            }
         } else if (isCount && source.hasOnlyRecent()) {
             countInTree();
+        } else if (isCount && source.stored() != null) {
+            countInStore();
         } else {
             visit(range, !isCount, this::add);
         }
@@ -106,6 +114,20 @@ final class ViewScan {
         }
     }
 
+    /** Reads the first rows, so that a small count needs no cache, and the last, which give the position at which it stops. */
+    private void countInStore() {
+        ViewRange counted = request.through().length == 0 ? range : range.through(request.through());
+        visit(counted, false, found -> add(found) && examinedCount < segmentRows);
+        if (isStopped || examinedCount < segmentRows) {
+            return;
+        }
+        ViewRange later = counted.following(lastPosition);
+        var span = new StoredRowCounts.Span(keyAt(later.lowest()), keyAt(later.end()), limit - count - 1);
+        var rest = StoredRowCounts.of(view, source, segmentRows).pass(source, span, range.isDescending());
+        count += span.count() - rest.count();
+        source.visit(rest.from(), rest.until(), range.isDescending(), false, this::add);
+    }
+
     /** Seeks once for each value. Its position is the end of the rows with that value, in the direction of the scan. */
     private void addDistinct(StoredValue noValue) {
         int offset = request.distinctOffset();
@@ -124,6 +146,29 @@ final class ViewScan {
                 return false;
             });
         } while (count > countBefore);
+    }
+
+    /** Counts each prefix by itself, because a total needs no order. Gives up if it must read too many rows, since it cannot be continued. */
+    private boolean countUnmerged() {
+        for (byte[] prefix : range.merged()) {
+            ViewRange part = range.partWith(prefix);
+            if (source.hasOnlyRecent()) {
+                count += source.recent().countIn(keyAt(part.lowest()), keyAt(part.end()));
+                continue;
+            }
+            // Only the disk store has a thread of its own for this.
+            int maxRows = (source.stored() == null ? 1 : 10) * MAX_EXAMINED_ROWS;
+            visit(part, false, found -> {
+                count += found.isCurrent() ? 1 : 0;
+                return ++examinedCount < maxRows;
+            });
+            if (examinedCount >= maxRows) {
+                count = 0;
+                examinedCount = 0;
+                return false;
+            }
+        }
+        return true;
     }
 
     private void addMerged() {

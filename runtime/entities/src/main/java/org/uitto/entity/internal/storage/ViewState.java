@@ -40,6 +40,9 @@ final class ViewState {
 
     volatile boolean isReady;
 
+    /** Null until a query counts or skips many rows of the disk store. */
+    volatile @Nullable StoredRowCounts counts;
+
     /** Whether this process, or the one that took its snapshot, has built the view. */
     volatile boolean wasBuilt;
 

@@ -354,7 +354,10 @@ public final class HandlerRunner<Command, Event, State> {
     /** Returns whether an entity in {@code state} is deleted. */
     @SuppressWarnings("unchecked") // A behavior implements it for its own state.
     public boolean isDeleted(@Nullable State state) {
-        return state != null && isDeletable && ((FinalStateAware<State>) behavior).isDeleted(state);
+        return isDeletable
+                && (state == null
+                        ? ((FinalStateAware<State>) behavior).isDeletedWhenNull()
+                        : ((FinalStateAware<State>) behavior).isDeleted(state));
     }
 
     /** Returns whether nothing looks at a state once the next event has been applied to it. */

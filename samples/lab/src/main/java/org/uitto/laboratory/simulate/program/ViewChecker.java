@@ -170,13 +170,24 @@ final class ViewChecker {
                     ? all.prefixes(List.of(Key.of(0), Key.of(2)))
                     : query.bucket == ANY_BUCKET ? all : all.prefix(query.bucket);
             List<Row> rows = new ArrayList<>();
-            return readPages(
-                            query.isDescending ? selected.descending() : selected,
-                            query.pageSize,
-                            Optional.empty(),
-                            rows)
+            return readAll(query, query.isDescending ? selected.descending() : selected, rows)
                     .thenCompose(done -> selected.count(TIMEOUT))
                     .thenApply(count -> new Result(rows, count, skipped));
+        });
+    }
+
+    /** Some queries find their rows through the distinct buckets, so that a missing or repeated one shows under faults too. */
+    private CompletionStage<Boolean> readAll(Query query, ViewQuery<Entry> selected, List<Row> rows) {
+        if (query.bucket != ANY_BUCKET || query.pageSize != 3 || !hasSixthVersion()) {
+            return readPages(selected, query.pageSize, Optional.empty(), rows);
+        }
+        return selected.distinct(ViewQuery.MAX_DISTINCT_VALUES, TIMEOUT).thenCompose(buckets -> {
+            CompletionStage<Boolean> read = CompletableFuture.completedFuture(true);
+            for (Object bucket : buckets) {
+                read = read.thenCompose(
+                        done -> readPages(selected.from(bucket).to(bucket), query.pageSize, Optional.empty(), rows));
+            }
+            return read;
         });
     }
 

@@ -1,0 +1,113 @@
+package org.uitto.entity.records;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.entity.View;
+import org.uitto.entity.ViewQuery;
+import org.uitto.replicated.ReplicationException;
+
+/**
+ * The form of {@link Records} that waits for each result, for controllers. It throws the failure itself, not a {@link CompletionException}. An
+ * interrupt causes {@link ReplicationException.UnknownOutcome}. Do not call it in an actor, a handler or a simulation. Thread-safe.
+ *
+ * @param <T> the record class
+ */
+public final class BlockingRecords<T> {
+    private final Records<T> records;
+
+    BlockingRecords(Records<T> records) {
+        this.records = records;
+    }
+
+    /** Returns a copy with another timeout for each call. */
+    public BlockingRecords<T> withTimeout(Duration timeout) {
+        return records.withTimeout(timeout).blocking();
+    }
+
+    /** Returns a copy for one repeatable write; see {@link Records#withIdempotencyKey(String)}. */
+    public BlockingRecords<T> withIdempotencyKey(String key) {
+        return records.withIdempotencyKey(key).blocking();
+    }
+
+    /** Returns a copy for one repeatable write; see {@link Records#withIdempotencyKey(String, String)}. */
+    public BlockingRecords<T> withIdempotencyKey(String key, String fingerprint) {
+        return records.withIdempotencyKey(key, fingerprint).blocking();
+    }
+
+    /** Stores a new record. Returns false, and changes nothing, if the id already has one. */
+    public boolean create(String id, T value) {
+        return call(own -> own.create(id, value));
+    }
+
+    /** Reads a record. */
+    public Optional<T> get(String id) {
+        return call(own -> own.get(id));
+    }
+
+    /** Reads several records; see {@link Records#getAll}. */
+    public Map<String, T> getAll(Collection<String> ids) {
+        return call(own -> own.getAll(ids));
+    }
+
+    /** Reads the record that has a unique key. */
+    public Optional<T> find(Unique<T> unique, Key key) {
+        return call(own -> own.find(unique, key));
+    }
+
+    /** Replaces a record atomically; see {@link Records#update}. The function runs on the calling thread. */
+    public Optional<T> update(String id, UnaryOperator<T> change) {
+        return call(own -> own.update(id, change));
+    }
+
+    /** Deletes a record, and returns whether it existed. */
+    public boolean delete(String id) {
+        return call(own -> own.delete(id));
+    }
+
+    /** Returns the query of a view of these records, to run with {@link #await}. */
+    public <Value> ViewQuery<Value> query(View<T, Value> view) {
+        return records.query(view);
+    }
+
+    /** Passes the timeout to a request and waits for its result, as in {@code await(query::count)}. */
+    public <R> R await(Function<Duration, CompletionStage<R>> request) {
+        return call(own -> own.<R>run(call -> request.apply(own.options.timeout())));
+    }
+
+    /** Runs the callbacks of a call on this thread. It has a deadline of its own, because the actor system may terminate. */
+    private <R> R call(Function<Records<T>, CompletionStage<R>> method) {
+        BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
+        long endNanos = System.nanoTime() + records.options.timeout().toNanos();
+        CompletableFuture<R> result = method.apply(records.on(callbacks::add)).toCompletableFuture();
+        try {
+            while (!result.isDone()) {
+                Runnable next = callbacks.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                if (next == null) {
+                    throw RecordCall.timedOut(records.typeKey, records.options.timeout());
+                }
+                next.run();
+            }
+            return result.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ReplicationException.UnknownOutcome("A call to the records of " + records.typeKey.name()
+                    + " was interrupted. A write may still take effect.");
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        } finally {
+            result.cancel(false); // Lets the next update of the record start.
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package org.uitto.entity.records;
+
+import java.lang.reflect.ParameterizedType;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.uitto.entity.Deletable;
+import org.uitto.entity.EntityContext;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.records.RecordCommand.CopyDiffers;
+import org.uitto.entity.records.RecordCommand.Create;
+import org.uitto.entity.records.RecordCommand.Current;
+import org.uitto.entity.records.RecordCommand.Delete;
+import org.uitto.entity.records.RecordCommand.Get;
+import org.uitto.entity.records.RecordCommand.Replace;
+import org.uitto.entity.records.RecordCommand.Replaced;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.EventSourcedBehavior;
+import org.uitto.replicated.KeepEvents;
+
+/**
+ * An entity whose state is one record, for use through {@link Records}. A subclass only names the record class, so that Uitto can check it:
+ *
+ * <pre>{@code
+ * static final EntityTypeKey<RecordCommand<User>> KEY = RecordBehavior.typeKey("User");
+ *
+ * sharding.init(Entity.of(KEY, context -> new RecordBehavior<User>(context) {}));
+ * }</pre>
+ *
+ * <p>Views and unique keys receive the record. Snapshots discard its earlier values, unless a named subclass has {@link KeepEvents}.
+ *
+ * @param <T> the record class
+ */
+@KeepEvents(false)
+public abstract class RecordBehavior<T extends KryoSerializable>
+        extends EventSourcedBehavior<RecordCommand<T>, RecordBehavior.Changed<T>, T> implements Deletable<T> {
+    private final ActorSystem<?> system;
+    private final Class<?> recordClass;
+
+    /**
+     * The event of each change.
+     *
+     * @param value empty for a deletion
+     */
+    public record Changed<T>(Optional<T> value) implements KryoSerializable {}
+
+    /** Creates the behavior of an entity. */
+    protected RecordBehavior(EntityContext<RecordCommand<T>> context) {
+        this(context.getSystem(), context.getEntityTypeKey(), context.getEntityId());
+    }
+
+    /** Creates a behavior without a context, for {@code EventSourcedBehaviorTestKit}. */
+    protected RecordBehavior(ActorSystem<?> system, EntityTypeKey<RecordCommand<T>> typeKey, String id) {
+        super(PersistenceId.ofUniqueId(typeKey.persistenceIdOf(id)));
+        if (!(getClass().getGenericSuperclass() instanceof ParameterizedType parent
+                && parent.getRawType() == RecordBehavior.class
+                && parent.getActualTypeArguments()[0] instanceof Class<?> argument)) {
+            throw new IllegalArgumentException(
+                    getClass().getName()
+                            + " does not name its record class. Extend RecordBehavior directly, as in new RecordBehavior<User>(context) {}");
+        }
+        this.system = system;
+        this.recordClass = argument;
+    }
+
+    /** Returns the key of a type of records; see {@link EntityTypeKey} for the name. */
+    public static <T> EntityTypeKey<RecordCommand<T>> typeKey(String name) {
+        return new EntityTypeKey<>(name);
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // An EventSourcedBehavior may have a null state.
+    protected final T emptyState() {
+        return null;
+    }
+
+    @Override
+    public final boolean isDeleted(T state) {
+        return false;
+    }
+
+    @Override
+    public final boolean isDeletedWhenNull() {
+        return true;
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // As for the empty state.
+    protected final EventHandler<T, Changed<T>> eventHandler() {
+        return (state, changed) -> changed.value().orElse(null);
+    }
+
+    @Override
+    protected final CommandHandler<RecordCommand<T>, Changed<T>, T> commandHandler() {
+        return (state, command) -> handle(Optional.ofNullable(state), command);
+    }
+
+    private Effect<Changed<T>, T> handle(Optional<T> stored, RecordCommand<T> command) {
+        if (command instanceof Get<T> get) {
+            return Effect().reply(get.replyTo(), current(stored));
+        } else if (command instanceof Create<T> create) {
+            return stored.isPresent()
+                    ? Effect().reply(create.replyTo(), false)
+                    : Effect().persist(changedTo(create.value())).thenReply(create.replyTo(), after -> true);
+        } else if (command instanceof Delete<T> delete) {
+            return stored.isEmpty()
+                    ? Effect().reply(delete.replyTo(), false)
+                    : Effect().persist(new Changed<T>(Optional.empty())).thenReply(delete.replyTo(), after -> true);
+        }
+        return replace(current(stored), (Replace<T>) command);
+    }
+
+    private Effect<Changed<T>, T> replace(Current<T> current, Replace<T> replace) {
+        if (current.value().isEmpty() || !current.version().equals(replace.version())) {
+            return Effect().reply(replace.replyTo(), current);
+        } else if (replace.received().isPresent() && !hasSameContents(current.value(), replace.received())) {
+            return Effect()
+                    .reply(
+                            replace.replyTo(),
+                            new CopyDiffers<>(
+                                    current,
+                                    new RecordFields(current.value().get().getClass()).paths()));
+        }
+        return Effect().persist(changedTo(replace.value())).thenReply(replace.replyTo(), Replaced::new);
+    }
+
+    private Changed<T> changedTo(T value) {
+        if (!recordClass.isInstance(value)) {
+            throw new IllegalArgumentException("This type stores a " + recordClass.getName() + ", not a "
+                    + value.getClass().getName() + ". Give each record class a type key with its own name");
+        }
+        return new Changed<>(Optional.of(value));
+    }
+
+    private Current<T> current(Optional<T> stored) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytesOf(stored));
+            return new Current<>(stored, HexFormat.of().formatHex(hash, 0, 16));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("This JDK lacks SHA-256", e);
+        }
+    }
+
+    /** Ignores the order of the bytes, because a copy of a hash table may have another. {@code equals} would not compare arrays. */
+    private boolean hasSameContents(Optional<T> stored, Optional<T> copy) {
+        byte[] own = bytesOf(stored);
+        byte[] copied = bytesOf(copy);
+        Arrays.sort(own);
+        Arrays.sort(copied);
+        return Arrays.equals(own, copied);
+    }
+
+    private byte[] bytesOf(Optional<T> value) {
+        return SerializationExtension.get(system)
+                .serialize(new Changed<>(value))
+                .get();
+    }
+}

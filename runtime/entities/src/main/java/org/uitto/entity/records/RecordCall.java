@@ -1,0 +1,173 @@
+package org.uitto.entity.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.entity.records.RecordCommand.CopyDiffers;
+import org.uitto.entity.records.RecordCommand.Current;
+import org.uitto.entity.records.RecordCommand.Get;
+import org.uitto.entity.records.RecordCommand.Replace;
+import org.uitto.entity.records.RecordCommand.Replaced;
+import org.uitto.entity.records.RecordCommand.Reply;
+import org.uitto.replicated.AskableRef;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicationException;
+
+/** One call of {@link Records}, which may take several commands. It sends none after a failure or after its timeout. */
+final class RecordCall<T, Result> {
+    /** @param executor runs the callbacks, and the function of an update */
+    record Options(Duration timeout, Executor executor, Optional<String> key, Optional<String> fingerprint) {}
+
+    private final ActorSystem<?> system;
+    private final EntityTypeKey<RecordCommand<T>> typeKey;
+    private final Options options;
+    private final CompletableFuture<Result> result = new CompletableFuture<>();
+
+    RecordCall(ActorSystem<?> system, EntityTypeKey<RecordCommand<T>> typeKey, Options options) {
+        this.system = system;
+        this.typeKey = typeKey;
+        this.options = options;
+    }
+
+    /** Runs the steps of this call within its timeout. */
+    CompletableFuture<Result> run(Function<RecordCall<T, Result>, CompletionStage<Result>> steps) {
+        CompletableFuture<Result> outcome = new CompletableFuture<>();
+        forward(steps.apply(this), outcome, Runnable::run);
+        Cancellable timer = system.scheduler()
+                .scheduleOnce(
+                        options.timeout(),
+                        () -> outcome.completeExceptionally(new TimeoutException()),
+                        system.executionContext());
+        forward(outcome, result, options.executor());
+        var unused = result.whenComplete((value, failure) -> timer.cancel());
+        return result;
+    }
+
+    /** Returns a stage that completes on the executor. Those of Pekko run their callbacks on the common pool. */
+    <R> CompletionStage<R> onExecutor(CompletionStage<R> stage) {
+        CompletableFuture<R> plain = new CompletableFuture<>();
+        forward(stage, plain, options.executor());
+        return plain;
+    }
+
+    private <R> void forward(CompletionStage<R> from, CompletableFuture<R> to, Executor executor) {
+        from.whenCompleteAsync(
+                (value, failure) -> {
+                    Throwable cause = failure instanceof CompletionException && failure.getCause() != null
+                            ? failure.getCause()
+                            : failure;
+                    if (cause == null) {
+                        to.complete(value);
+                    } else {
+                        to.completeExceptionally(
+                                cause instanceof TimeoutException ? timedOut(typeKey, options.timeout()) : cause);
+                    }
+                },
+                executor);
+    }
+
+    static ReplicationException timedOut(EntityTypeKey<?> typeKey, Duration timeout) {
+        return new ReplicationException.UnknownOutcome(
+                "A call to the records of " + typeKey.name() + " timed out after " + timeout.toMillis()
+                        + " ms. A write may still take effect, so repeat it only with the same idempotency key.");
+    }
+
+    private void requirePending() {
+        if (result.isDone()) {
+            throw timedOut(typeKey, options.timeout());
+        }
+    }
+
+    CompletionStage<Optional<T>> get(String id) {
+        EntityRef<RecordCommand<T>> ref = ClusterSharding.get(system).entityRefFor(typeKey, id);
+        return onExecutor(ref.<Current<T>>read(Consistency.linearizable(), Get::new, options.timeout()))
+                .thenApply(Current::value);
+    }
+
+    /** Starts again if the owner has given up the key between the two reads. */
+    CompletionStage<Optional<T>> find(Unique<T> unique, Key key) {
+        requirePending();
+        return onExecutor(ClusterSharding.get(system).lookup(unique, key, options.timeout()))
+                .thenCompose(owner -> owner.isEmpty()
+                        ? completedFuture(Optional.empty())
+                        : get(owner.get())
+                                .thenCompose(
+                                        value -> value.flatMap(unique::keyOf).equals(Optional.of(key))
+                                                ? completedFuture(value)
+                                                : find(unique, key)));
+    }
+
+    /**
+     * Sends one command. Each step has an idempotency key of its own, so a repeated call gets the same replies, up to the one step that has taken
+     * effect.
+     */
+    <R> CompletionStage<R> ask(
+            EntityRef<RecordCommand<T>> ref, String method, int step, Function<ActorRef<R>, RecordCommand<T>> command) {
+        requirePending();
+        AskableRef<RecordCommand<T>> target = ref;
+        if (options.key().isPresent()) {
+            String key = options.key().get();
+            var keyed =
+                    ref.withIdempotencyKey(step == 0 ? key : UUID.nameUUIDFromBytes(key.getBytes(UTF_8)) + "/" + step);
+            target = options.fingerprint()
+                    .map(text -> keyed.withFingerprint(method + " " + text))
+                    .orElse(keyed);
+        }
+        return onExecutor(target.ask(command, options.timeout()));
+    }
+
+    CompletionStage<Optional<T>> update(EntityRef<RecordCommand<T>> ref, UnaryOperator<T> change) {
+        return this.<Current<T>>ask(ref, "update", 0, Get::new)
+                .thenCompose(read -> continueUpdate(ref, change, read, 1));
+    }
+
+    /** Only a reply that shows that nothing was stored leads to another attempt. */
+    private CompletionStage<Optional<T>> continueUpdate(
+            EntityRef<RecordCommand<T>> ref, UnaryOperator<T> change, Reply<T> last, int step) {
+        if (last instanceof Replaced<T> replaced) {
+            return completedFuture(Optional.of(replaced.value()));
+        }
+        Current<T> current = last instanceof CopyDiffers<T> differs ? requireAllFields(differs) : (Current<T>) last;
+        if (current.value().isEmpty()) {
+            return completedFuture(Optional.empty());
+        }
+        Optional<T> received = last instanceof CopyDiffers ? Optional.empty() : current.value();
+        T value = Objects.requireNonNull(
+                change.apply(current.value().get()),
+                "The function of an update returned null. Use delete to remove a record");
+        return this.<Reply<T>>ask(
+                        ref, "update", step, replyTo -> new Replace<>(current.version(), received, value, replyTo))
+                .thenCompose(reply -> continueUpdate(ref, change, reply, step + 1));
+    }
+
+    private Current<T> requireAllFields(CopyDiffers<T> differs) {
+        List<String> unknown =
+                new RecordFields(differs.current().value().orElseThrow().getClass()).unknownAmong(differs.fields());
+        if (!unknown.isEmpty()) {
+            throw new ReplicationException.Rejected(
+                    "An update of a record of " + typeKey.name() + " could lose the values of " + unknown
+                            + ", which this process reads differently than the leader. Deploy the same release on both.");
+        }
+        return differs.current();
+    }
+}

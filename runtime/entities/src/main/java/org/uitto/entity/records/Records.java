@@ -1,0 +1,193 @@
+package org.uitto.entity.records;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.entity.View;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.records.RecordCall.Options;
+import org.uitto.entity.records.RecordCommand.Create;
+import org.uitto.entity.records.RecordCommand.Delete;
+import org.uitto.replicated.InvalidArgumentException;
+import org.uitto.replicated.ReplicationException;
+
+/**
+ * Creates, reads, updates and deletes the records of a {@link RecordBehavior}, on any node or client. Each call is linearizable for each record.
+ * Thread-safe. Share one instance and its copies: they queue the updates of a record, which would otherwise conflict.
+ *
+ * <p>A call fails with a {@link ReplicationException}, which is {@link ReplicationException.UnknownOutcome} after its timeout. An id has 1 to 1,000
+ * characters; any other causes an {@link InvalidArgumentException}.
+ *
+ * @param <T> the record class
+ */
+public final class Records<T> {
+    /** The maximum number of ids in one call of {@link #getAll}. */
+    public static final int MAX_IDS = 1_000;
+
+    /** Added to the time for which Uitto retries a command, so that a failure names its cause. */
+    private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(5);
+
+    private final ActorSystem<?> system;
+    final EntityTypeKey<RecordCommand<T>> typeKey;
+    final Options options;
+
+    /** The last of the pending updates of each record. */
+    private final Map<String, CompletableFuture<Done>> lastUpdates;
+
+    private Records(
+            ActorSystem<?> system,
+            EntityTypeKey<RecordCommand<T>> typeKey,
+            Options options,
+            Map<String, CompletableFuture<Done>> lastUpdates) {
+        this.system = system;
+        this.typeKey = typeKey;
+        this.options = options;
+        this.lastUpdates = lastUpdates;
+    }
+
+    /** Returns the records of a type. The timeout is {@code uitto.proxy.give-up-after} plus 5 s, which is 15 s by default. */
+    public static <T> Records<T> of(ActorSystem<?> system, EntityTypeKey<RecordCommand<T>> typeKey) {
+        Duration timeout = system.settings()
+                .config()
+                .getDuration("uitto.proxy.give-up-after")
+                .plus(TIMEOUT_MARGIN);
+        Executor callbacks = system.classicSystem().dispatchers().lookup("uitto.callback-dispatcher");
+        return new Records<>(
+                system,
+                typeKey,
+                new Options(timeout, callbacks, Optional.empty(), Optional.empty()),
+                new ConcurrentHashMap<>());
+    }
+
+    /** Returns the form whose methods wait for their results. */
+    public BlockingRecords<T> blocking() {
+        return new BlockingRecords<>(this);
+    }
+
+    /** Returns a copy with another timeout for each call, including all attempts of an update. */
+    public Records<T> withTimeout(Duration timeout) {
+        if (timeout.toMillis() < 1) {
+            throw new InvalidArgumentException(
+                    "The timeout must be at least 1 ms, but is " + timeout.toMillis() + " ms");
+        }
+        return with(new Options(timeout, options.executor(), options.key(), options.fingerprint()));
+    }
+
+    /**
+     * Returns a copy for one write to a record, which takes effect once however often it is repeated; see {@link EntityRef#withIdempotencyKey}. The
+     * function of a repeated update receives the same value as before, and must return the same result. Reads ignore the key.
+     */
+    public Records<T> withIdempotencyKey(String key) {
+        return with(new Options(options.timeout(), options.executor(), Optional.of(key), Optional.empty()));
+    }
+
+    /** Like {@link #withIdempotencyKey(String)}, but compares only {@code fingerprint}, so a repeat may have another timestamp, for example. */
+    public Records<T> withIdempotencyKey(String key, String fingerprint) {
+        if (fingerprint.isEmpty()) {
+            throw new InvalidArgumentException("The fingerprint of a write must not be empty");
+        }
+        return with(new Options(options.timeout(), options.executor(), Optional.of(key), Optional.of(fingerprint)));
+    }
+
+    Records<T> on(Executor executor) {
+        return with(new Options(options.timeout(), executor, options.key(), options.fingerprint()));
+    }
+
+    private Records<T> with(Options changed) {
+        return new Records<>(system, typeKey, changed, lastUpdates);
+    }
+
+    /** Stores a new record. Returns false, and changes nothing, if the id already has one. */
+    public CompletionStage<Boolean> create(String id, T value) {
+        Objects.requireNonNull(value, "The record to create is null");
+        return run(call -> call.ask(refFor(id), "create", 0, replyTo -> new Create<>(value, replyTo)));
+    }
+
+    /** Reads a record. */
+    public CompletionStage<Optional<T>> get(String id) {
+        return run(call -> call.get(id));
+    }
+
+    /** Reads up to {@value #MAX_IDS} records in parallel, and returns those that exist, in the order of {@code ids}. They are no snapshot. */
+    public CompletionStage<Map<String, T>> getAll(Collection<String> ids) {
+        if (ids.size() > MAX_IDS) {
+            throw new InvalidArgumentException(
+                    "getAll takes at most " + MAX_IDS + " ids, not " + ids.size() + ". Read them in pages");
+        }
+        return run(call -> {
+            Map<String, CompletableFuture<Optional<T>>> reads = new LinkedHashMap<>();
+            ids.forEach(id -> reads.computeIfAbsent(id, absent -> call.get(id).toCompletableFuture()));
+            return CompletableFuture.allOf(reads.values().toArray(CompletableFuture<?>[]::new))
+                    .thenApply(all -> {
+                        Map<String, T> found = new LinkedHashMap<>();
+                        reads.forEach((id, read) -> read.join().ifPresent(value -> found.put(id, value)));
+                        return Collections.unmodifiableMap(found);
+                    });
+        });
+    }
+
+    /** Reads the record that has a unique key. */
+    public CompletionStage<Optional<T>> find(Unique<T> unique, Key key) {
+        if (!unique.typeKey().equals(typeKey)) {
+            throw new IllegalArgumentException("The unique key " + unique.name() + " belongs to "
+                    + unique.typeKey().name() + ", not to " + typeKey.name());
+        }
+        return run(call -> call.find(unique, key));
+    }
+
+    /**
+     * Replaces a record atomically with the result of a function, and returns that; empty if the id has no record.
+     *
+     * @param change runs in this process, and again whenever the record has changed meanwhile. So it must have no side effects, and must neither
+     *     modify its argument nor block. If it throws, the call fails with that exception and has no effect
+     */
+    public CompletionStage<Optional<T>> update(String id, UnaryOperator<T> change) {
+        EntityRef<RecordCommand<T>> ref = refFor(id);
+        CompletableFuture<Done> turn = new CompletableFuture<>();
+        CompletableFuture<Optional<T>> result =
+                run(call -> call.onExecutor(turn).thenCompose(ready -> call.update(ref, change)));
+        CompletableFuture<Done> ended = result.handle((value, failure) -> Done.done());
+        CompletionStage<Done> previous =
+                Objects.requireNonNullElse(lastUpdates.put(id, ended), completedFuture(Done.done()));
+        previous.thenAccept(turn::complete);
+        var unused = ended.thenRun(() -> lastUpdates.remove(id, ended));
+        return result;
+    }
+
+    /** Deletes a record, and returns whether it existed. Its id can be used again. */
+    public CompletionStage<Boolean> delete(String id) {
+        return run(call -> call.ask(refFor(id), "delete", 0, Delete::new));
+    }
+
+    /** Returns {@link ClusterSharding#query} for a view of these records. */
+    public <Value> ViewQuery<Value> query(View<T, Value> view) {
+        return ClusterSharding.get(system).query(view);
+    }
+
+    private EntityRef<RecordCommand<T>> refFor(String id) {
+        return ClusterSharding.get(system).entityRefFor(typeKey, id);
+    }
+
+    <R> CompletableFuture<R> run(Function<RecordCall<T, R>, CompletionStage<R>> steps) {
+        return new RecordCall<T, R>(system, typeKey, options).run(steps);
+    }
+}

@@ -1,0 +1,331 @@
+package org.uitto.entity.records;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityInspection;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.entity.View;
+import org.uitto.kryo.Formerly;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.Removed;
+import org.uitto.reach.internal.PortAllocator;
+import org.uitto.replicated.InvalidArgumentException;
+import org.uitto.replicated.ReplicationException.DuplicateKey;
+import org.uitto.replicated.ReplicationException.IdempotencyKeyReused;
+import org.uitto.replicated.ReplicationException.Rejected;
+import org.uitto.replicated.ReplicationException.UnknownOutcome;
+import org.uitto.settings.NodeConfig;
+import org.uitto.testkit.ReleasedValues;
+import org.uitto.testkit.persistence.EventSourcedBehaviorTestKit;
+
+/** Uses records on a real node, which has the default settings apart from its timeout. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RecordsTest {
+    record User(String email, String city, int points) implements KryoSerializable {
+        static final EntityTypeKey<RecordCommand<User>> KEY = RecordBehavior.typeKey("User");
+        static final View<User, Done> BY_CITY =
+                View.of(KEY, "by-city", 1, (id, user) -> List.of(View.row(Key.of(user.city()))));
+        static final Unique<User> EMAIL = Unique.of(KEY, "email", 1, user -> Optional.of(Key.of(user.email())));
+
+        User plus(int more) {
+            return new User(email, city, points + more);
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // Its copies must not be equal.
+    record Blob(byte[] bytes, Map<Integer, String> labels) implements KryoSerializable {}
+
+    // Releases of one class, which share an id.
+    record Account(int euros, long cents) implements KryoSerializable {}
+
+    record Earlier(int euros) implements KryoSerializable {}
+
+    @Removed("cents")
+    record Dropped(@Formerly("euros") int amount) implements KryoSerializable {}
+
+    record Migrated(int euros, long cents) implements KryoSerializable {
+        Migrated {
+            cents = cents == 0 ? euros * 100L : cents;
+        }
+    }
+
+    private final String address = "127.0.0.1:" + PortAllocator.next();
+    private final ActorSystem<Void> system;
+    private final ClusterSharding sharding;
+    private final BlockingRecords<User> users;
+
+    RecordsTest(@TempDir Path folder) {
+        system = start(
+                Account.class,
+                Map.of("uitto.node", "a", "uitto.members.a", address, "uitto.data-directory", folder.toString()));
+        sharding = ClusterSharding.get(system);
+        sharding.init(Entity.of(User.KEY, context -> new RecordBehavior<User>(context) {})
+                .withViews(User.BY_CITY)
+                .withUnique(User.EMAIL));
+        users = Records.of(system, User.KEY).blocking();
+    }
+
+    private static ActorSystem<Void> start(Class<?> account, Map<String, String> settings) {
+        Config config = ConfigFactory.parseString("""
+                include required(classpath("uitto.conf"))
+                uitto.kryo.registrations { "%s" = 1900 }
+                uitto.proxy.give-up-after = 60 s
+                """.formatted(account.getName()));
+        return ActorSystem.create(
+                Behaviors.empty(),
+                "records",
+                NodeConfig.complete(
+                        ConfigFactory.load(ConfigFactory.parseMap(settings).withFallback(config))));
+    }
+
+    @AfterAll
+    void stop() {
+        system.terminate();
+        join(system.getWhenTerminated());
+    }
+
+    private static <R> R join(CompletionStage<R> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    private int pointsOf(String id) {
+        return users.get(id).orElseThrow().points();
+    }
+
+    @Test
+    void theExampleOfTheGuide() {
+        BlockingRecords<User> users = Records.of(system, User.KEY).blocking();
+
+        boolean isNew = users.create("anna", new User("anna@example.com", "Oulu", 0));
+        Optional<User> updated = users.update("anna", user -> user.plus(5));
+        Optional<User> read = users.get("anna");
+        Optional<User> found = users.find(User.EMAIL, Key.of("anna@example.com"));
+        Map<String, User> both = users.getAll(List.of("anna", "bert"));
+        long inOulu = users.await(users.query(User.BY_CITY).prefix("Oulu")::count);
+        boolean existed = users.delete("anna");
+
+        User anna = new User("anna@example.com", "Oulu", 5);
+        assertEquals(
+                List.of(true, Optional.of(anna), Optional.of(anna), Map.of("anna", anna), 1L, true),
+                List.of(isNew, updated, read, both, inOulu, existed));
+        assertEquals(read, found);
+    }
+
+    @Test
+    void aUniqueKeyIsRefusedUntilItsOwnerIsDeleted() {
+        User taken = new User("taken", "", 0);
+        users.create("owner", taken);
+        users.create("rival", new User("rival", "", 0));
+
+        assertThrows(DuplicateKey.class, () -> users.create("third", taken));
+        assertThrows(DuplicateKey.class, () -> users.update("rival", user -> taken));
+        users.delete("owner");
+
+        assertEquals(Optional.of(taken), users.update("rival", user -> taken));
+        assertEquals(Optional.empty(), users.find(User.EMAIL, Key.of("rival")));
+    }
+
+    @Test
+    void aDeletedRecordIsNoEntityAndItsIdIsFree() {
+        int before = users.await(timeout -> sharding.count(User.KEY, timeout));
+        users.create("gone", new User("gone", "Kemi", 1));
+        assertFalse(users.create("gone", new User("gone", "Kemi", 2)));
+        assertEquals(1, pointsOf("gone"));
+
+        users.delete("gone");
+
+        assertFalse(users.delete("gone"));
+        assertEquals(Optional.empty(), users.update("gone", user -> user));
+        assertEquals(before, users.<Integer>await(timeout -> sharding.count(User.KEY, timeout)));
+        assertEquals(0L, users.await(users.query(User.BY_CITY).prefix("Kemi")::count));
+        assertTrue(users.create("gone", new User("gone", "", 3)));
+    }
+
+    @Test
+    void theUpdatesOfOneInstanceDoNotConflict() {
+        Records<User> shared = Records.of(system, User.KEY);
+        users.create("busy", new User("busy", "", 0));
+        AtomicInteger calls = new AtomicInteger();
+
+        IntStream.range(0, 50)
+                .mapToObj(i -> shared.update("busy", user -> user.plus(calls.incrementAndGet())))
+                .toList()
+                .forEach(RecordsTest::join);
+
+        assertEquals(List.of(50, 50 * 51 / 2), List.of(calls.get(), pointsOf("busy")));
+    }
+
+    @Test
+    void anUpdateOverwritesNeitherARepairNorANewRecordWithTheSameSequenceNumber() {
+        users.create("edited", new User("edited", "", 0));
+        var repairs = EntityInspection.of(system, User.KEY).repairs();
+
+        users.update("edited", user -> {
+            if (user.points() == 0) {
+                var json = Optional.of("{\"email\":\"edited\",\"city\":\"\",\"points\":10}");
+                join(repairs.repair(
+                        "edited",
+                        json,
+                        Optional.of(join(repairs.repair("edited", json, Optional.empty()))
+                                .code())));
+            } else if (user.points() == 10) {
+                users.delete("edited");
+                users.create("edited", user.plus(10));
+            }
+            return user.plus(1);
+        });
+
+        assertEquals(21, pointsOf("edited"));
+    }
+
+    @Test
+    void aRepeatGetsTheFirstResultWhateverHasHappenedSince() {
+        users.create("carl", new User("carl", "", 0));
+        BlockingRecords<User> once = users.withIdempotencyKey("request-17");
+        once.update("carl", user -> user.plus(5));
+        once.update("carl", user -> user.plus(5));
+        assertEquals(5, pointsOf("carl"));
+        users.withIdempotencyKey("other", "text").update("carl", user -> user.plus(1));
+        users.withIdempotencyKey("other", "text").update("carl", user -> user.plus(2));
+        assertEquals(6, pointsOf("carl"));
+        users.delete("carl");
+
+        assertEquals(5, once.update("carl", user -> user.plus(5)).orElseThrow().points());
+        assertThrows(IdempotencyKeyReused.class, () -> once.update("carl", user -> user.plus(6)));
+        assertThrows(IdempotencyKeyReused.class, () -> once.delete("carl"));
+    }
+
+    @Test
+    void aFailedFunctionHasNoEffectEvenIfItHasModifiedItsArgument() {
+        EntityTypeKey<RecordCommand<Blob>> key = RecordBehavior.typeKey("Blob");
+        sharding.init(Entity.of(key, context -> new RecordBehavior<Blob>(context) {}));
+        BlockingRecords<Blob> blobs = Records.of(system, key).blocking();
+        Blob first = new Blob(new byte[] {1}, new HashMap<>(Map.of(17, "a", 2, "b")));
+        blobs.create("a", first);
+        first.labels().clear();
+        blobs.update("a", blob -> new Blob(new byte[] {2}, blob.labels()));
+
+        assertThrows(
+                ArithmeticException.class,
+                () -> blobs.update("a", blob -> {
+                    blob.labels().clear();
+                    throw new ArithmeticException();
+                }));
+
+        assertEquals(
+                Map.of(17, "a", 2, "b"),
+                blobs.update("a", blob -> blob).orElseThrow().labels());
+        assertArrayEquals(new byte[] {2}, blobs.get("a").orElseThrow().bytes());
+    }
+
+    @Test
+    void wrongUseIsRefused() {
+        var accounts =
+                Records.of(system, RecordBehavior.<Account>typeKey("User")).blocking();
+
+        assertThrows(Rejected.class, () -> accounts.create("account", new Account(1, 1)));
+        assertThrows(InvalidArgumentException.class, () -> users.get(""));
+        assertThrows(
+                InvalidArgumentException.class,
+                () -> users.withIdempotencyKey("").update("a", user -> user));
+        assertThrows(InvalidArgumentException.class, () -> users.getAll(Collections.nCopies(1_001, "a")));
+        assertThrows(IllegalArgumentException.class, () -> withoutItsClass(User.KEY));
+        assertThrows(
+                UnknownOutcome.class,
+                () -> users.withTimeout(Duration.ofMillis(1)).await(timeout -> new CompletableFuture<>()));
+        assertEquals(
+                Map.of(),
+                users.getAll(
+                        IntStream.range(0, 1_000).mapToObj(i -> "absent" + i).toList()));
+    }
+
+    private <R extends KryoSerializable> RecordBehavior<R> withoutItsClass(EntityTypeKey<RecordCommand<R>> key) {
+        return new RecordBehavior<R>(system, key, "a") {};
+    }
+
+    @Test
+    void worksWithTheUnitTestKit() {
+        var kit = EventSourcedBehaviorTestKit.<RecordCommand<User>, Object, User>create(
+                system, new RecordBehavior<User>(system, User.KEY, "anna") {});
+        User anna = new User("anna", "Oulu", 0);
+
+        kit.<Boolean>runCommand(replyTo -> new RecordCommand.Create<>(anna, replyTo));
+        assertEquals(anna, kit.restart().state());
+        assertEquals(Key.of("Oulu"), kit.getRows(User.BY_CITY, "anna").get(0).key());
+        kit.<Boolean>runCommand(RecordCommand.Delete::new);
+        assertNull(kit.restart().state());
+    }
+
+    @Test
+    void theCompatibilityTestFindsAChangedRecordClass(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("released.txt");
+        ReleasedValues released = ReleasedValues.in(file)
+                .classesOf(User.class, new RecordBehavior<User>(system, User.KEY, "a") {}.getClass());
+        released.check();
+
+        Files.writeString(file, Files.readString(file).replace("points", "score"));
+
+        assertTrue(
+                assertThrows(AssertionError.class, released::check).toString().contains("@Formerly(\"score\")"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void anotherReleaseMayMigrateOrRemoveAFieldButCannotLoseOne() {
+        EntityTypeKey<RecordCommand<Account>> key = RecordBehavior.typeKey("Account");
+        sharding.init(Entity.of(key, context -> new RecordBehavior<Account>(context) {}));
+        BlockingRecords<Account> accounts = Records.of(system, key).blocking();
+        accounts.create("a", new Account(1, 0));
+
+        updateWith(Earlier.class, account -> new Earlier(2));
+        updateWith(Migrated.class, account -> account);
+        Rejected refusal = assertThrows(Rejected.class, () -> updateWith(Earlier.class, account -> new Earlier(3)));
+        assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
+        assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
+
+        updateWith(Dropped.class, account -> new Dropped(account.amount() + 2));
+        assertEquals(Optional.of(new Account(4, 0)), accounts.get("a"));
+    }
+
+    private <R> void updateWith(Class<R> release, UnaryOperator<R> change) {
+        ActorSystem<Void> client = start(release, Map.of("uitto.contact-points.0", address));
+        try {
+            Records.of(client, RecordBehavior.<R>typeKey("Account")).blocking().update("a", change);
+        } finally {
+            client.terminate();
+        }
+    }
+}

@@ -172,8 +172,17 @@ class ClassNamesClusterTest {
     void uittosLocalMessagesCannotBeRead() {
         KryoCodec codec = KryoCodec.get(cluster.startNode("a"));
 
+        // Records are built like an application, so their remote messages and their event have names.
         assertEquals(
-                List.of(),
+                List.of(
+                        "RecordBehavior$Changed",
+                        "RecordCommand$CopyDiffers",
+                        "RecordCommand$Create",
+                        "RecordCommand$Current",
+                        "RecordCommand$Delete",
+                        "RecordCommand$Get",
+                        "RecordCommand$Replace",
+                        "RecordCommand$Replaced"),
                 ClassPathIndex.subtypesOf(KryoSerializable.class, getClass().getClassLoader()).stream()
                         .filter(type -> !type.getProtectionDomain()
                                 .getCodeSource()
@@ -181,6 +190,8 @@ class ClassNamesClusterTest {
                                 .getPath()
                                 .matches(".*(/test-classes/|-tests\\.jar)"))
                         .filter(type -> codec.isRegistered(type) && codec.explicitIdOf(type) < 0)
+                        .map(type -> type.getName().replace("org.uitto.entity.records.", ""))
+                        .sorted()
                         .toList());
     }
 

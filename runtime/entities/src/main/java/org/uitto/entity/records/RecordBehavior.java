@@ -40,8 +40,8 @@ import org.uitto.replicated.KeepEvents;
  * @param <T> the record class
  */
 @KeepEvents(false)
-public abstract class RecordBehavior<T extends KryoSerializable>
-        extends EventSourcedBehavior<RecordCommand<T>, RecordBehavior.Changed<T>, T> implements Deletable<T> {
+public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordCommand<T>, RecordBehavior.Changed<T>, T>
+        implements Deletable<T> {
     private final ActorSystem<?> system;
     private final Class<?> recordClass;
 
@@ -72,7 +72,7 @@ public abstract class RecordBehavior<T extends KryoSerializable>
     }
 
     /** Returns the key of a type of records; see {@link EntityTypeKey} for the name. */
-    public static <T> EntityTypeKey<RecordCommand<T>> typeKey(String name) {
+    public static <T extends KryoSerializable> EntityTypeKey<RecordCommand<T>> typeKey(String name) {
         return new EntityTypeKey<>(name);
     }
 

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
@@ -292,14 +293,18 @@ class RecordsTest {
     @Test
     void theCompatibilityTestFindsAChangedRecordClass(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("released.txt");
-        ReleasedValues released = ReleasedValues.in(file)
-                .classesOf(User.class, new RecordBehavior<User>(system, User.KEY, "a") {}.getClass());
-        released.check();
+        Function<Class<?>, ReleasedValues> release = type -> ReleasedValues.in(file)
+                .config(ConfigFactory.parseString("uitto.kryo.registrations { \"" + type.getName() + "\" = 1900 }"));
+        var behavior = new RecordBehavior<Account>(system, RecordBehavior.typeKey("Account"), "a") {};
+        ReleasedValues first = release.apply(Account.class).classesOf(behavior.getClass());
+        assertThrows(AssertionError.class, first::check, "It records the classes");
+        first.check();
 
-        Files.writeString(file, Files.readString(file).replace("points", "score"));
+        var failure =
+                assertThrows(AssertionError.class, release.apply(Earlier.class).classesOf(Earlier.class)::check);
 
-        assertTrue(
-                assertThrows(AssertionError.class, released::check).toString().contains("@Formerly(\"score\")"));
+        assertTrue(failure.toString().contains("@Removed(\"cents\")"), failure::toString);
+        assertFalse(Files.readString(file).contains("Blob"), "An unrelated class");
     }
 
     @Test
@@ -320,7 +325,7 @@ class RecordsTest {
         assertEquals(Optional.of(new Account(4, 0)), accounts.get("a"));
     }
 
-    private <R> void updateWith(Class<R> release, UnaryOperator<R> change) {
+    private <R extends KryoSerializable> void updateWith(Class<R> release, UnaryOperator<R> change) {
         ActorSystem<Void> client = start(release, Map.of("uitto.contact-points.0", address));
         try {
             Records.of(client, RecordBehavior.<R>typeKey("Account")).blocking().update("a", change);

@@ -43,8 +43,10 @@ final class BackupText {
         List<String> warnings = new ArrayList<>();
         status.errors().forEach(error -> warnings.add("Backups fail on " + error));
         if (!status.omitted().isEmpty()) {
-            warnings.add("Restore points are partial, because " + status.omitted()
-                    + " cannot be copied. Deploy, repair or retire these groups.");
+            warnings.add(
+                    "Restore points are partial, because " + status.omitted()
+                            + " cannot be copied. Deploy, repair or retire these groups."
+                            + " Until then their last copies do not expire, and keep entities that were erased after they were made.");
         }
         return warnings;
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.uitto.DurableMessages;
 import org.uitto.Raft;
@@ -45,6 +46,7 @@ final class ConsoleMonitor {
     private @Nullable CompletableFuture<Sample> sampling;
     private volatile @Nullable Sample latest;
     private volatile @Nullable Backlog latestBacklog;
+    private volatile CompletableFuture<Void> readingBacklog = CompletableFuture.completedFuture(null);
 
     ConsoleMonitor(Raft raft, Duration timeout) {
         this.raft = raft;
@@ -102,11 +104,7 @@ final class ConsoleMonitor {
                 .toCompletableFuture()
                 .join();
         backups.ifPresent(status -> findings.addAll(Kind.BACKUP.ofAll(backupWarnings(status))));
-        Backlog backlog = latestBacklog;
-        if (backlog == null || since(backlog.nanos()).compareTo(MESSAGES_INTERVAL) >= 0) {
-            backlog = readBacklog(view);
-        }
-        findings.addAll(backlog.findings());
+        findings.addAll(messageFindings(view));
         Sample before = latest;
         TimestampedClusterView earlier =
                 before != null && since(before.nanos()).compareTo(MAX_AGE) < 0 ? before.cluster() : now;
@@ -116,6 +114,26 @@ final class ConsoleMonitor {
         Sample sample = new Sample(now, json, nanos);
         latest = sample;
         return sample;
+    }
+
+    /** Waits only briefly for the backlog, so that many groups, or a slow one, do not delay the rest of a sample. */
+    private List<Finding> messageFindings(ClusterView view) {
+        if (readingBacklog.isDone() && backlogWithin(MESSAGES_INTERVAL).isEmpty()) {
+            readingBacklog = CompletableFuture.runAsync(
+                    () -> readBacklog(view), task -> DaemonThreads.start("console-messages", task));
+            readingBacklog
+                    .copy()
+                    .completeOnTimeout(null, INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return backlogWithin(MESSAGES_INTERVAL.plus(MAX_AGE))
+                .map(Backlog::findings)
+                .orElse(List.of(Kind.UNCHECKED.of("The messages of the groups are still being read.")));
+    }
+
+    private Optional<Backlog> backlogWithin(Duration age) {
+        return Optional.ofNullable(latestBacklog)
+                .filter(backlog -> since(backlog.nanos()).compareTo(age) < 0);
     }
 
     private static List<String> backupWarnings(BackupStatus status) {

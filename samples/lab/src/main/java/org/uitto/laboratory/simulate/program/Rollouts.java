@@ -155,6 +155,11 @@ final class Rollouts {
                 cluster.count("RELEASE: ROLLBACK REFUSED");
                 cluster.nodes().forEach(node -> restart(node, next));
                 deploy(next, List.of(SimulatedCluster.OPERATOR));
+            } else if (fills && !cluster.setup().hasFaults()) { // The next release may fill the field again.
+                cluster.awaitOperations();
+                cluster.clients().setIdle(true);
+                awaitEqualReplicas();
+                cluster.clients().setIdle(false);
             }
             addedType.check();
         }

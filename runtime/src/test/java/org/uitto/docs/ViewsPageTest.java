@@ -10,9 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Tag;
@@ -27,8 +25,6 @@ import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.reach.internal.PortAllocator;
-import org.uitto.testkit.Faults;
-import org.uitto.testkit.entity.EntityTestKit;
 import org.uitto.testkit.persistence.EventSourcedBehaviorTestKit;
 
 /** The examples of {@code docs/guide/views.md}. */
@@ -111,27 +107,5 @@ class ViewsPageTest {
         } finally {
             actors.shutdownTestKit();
         }
-    }
-
-    @Test
-    void onlyOneOfSeveralUsersGetsAnAddress() {
-        EntityTestKit.of(Entity.of(EmailAddress.KEY, context -> new EmailAddress()))
-                .faults(Faults.random())
-                .seeds(1, 3)
-                .check(run -> {
-                    List<String> users = List.of("anna", "bert", "anna", "bert");
-                    List<CompletionStage<Boolean>> claims = users.stream()
-                            .map(user -> run.<EmailAddress.Claim, Boolean>submit(
-                                    EmailAddress.KEY,
-                                    (user.equals("anna") ? "Info@example.com" : "info@example.com")
-                                            .toLowerCase(Locale.ROOT),
-                                    replyTo -> new EmailAddress.Claim(user, replyTo)))
-                            .toList();
-
-                    boolean isAnnas = run.await(claims.get(0));
-                    assertEquals(
-                            List.of(isAnnas, !isAnnas, isAnnas, !isAnnas),
-                            claims.stream().map(run::await).toList());
-                });
     }
 }

@@ -11,7 +11,7 @@ import org.apache.pekko.util.Timeout
 import org.junit.jupiter.api.{AfterEach, BeforeEach, Test}
 import org.junit.jupiter.api.Assertions.{assertEquals, assertThrows}
 import org.junit.jupiter.api.io.TempDir
-import org.uitto.entity.scaladsl.{AskableRef, ClusterSharding, Entity, EntityRef, EntityTypeKey, Key, View, ViewPage, ViewRow}
+import org.uitto.entity.scaladsl.{AskableRef, ClusterSharding, Entity, EntityRef, EntityTypeKey, Key, Unique, View, ViewPage, ViewRow}
 import org.uitto.internal.testing.OneNode
 import org.uitto.kryo.KryoSerializable
 import org.uitto.reach.internal.PortAllocator
@@ -44,6 +44,10 @@ object Garden {
   val Plants: View[State, Planted] = View(TypeKey, "plants", 1) { (_: String, plants: State) =>
     plants.zipWithIndex.map { case (name, place) => View.row(Key(if (name.length < 4) Small else Large, place), Planted(name)) }
   }
+
+  val BedKey: EntityTypeKey[Command] = EntityTypeKey[Command]("Bed")
+
+  val FirstPlant = Unique[State](BedKey, "first", 1)(plants => plants.headOption.map(Key(_)))
 
   val First = View[State, String](TypeKey, "first", 1)((_, plants) => plants.headOption.map(name => View.row(Key(), name)))
 
@@ -135,6 +139,19 @@ class ScalaApiTest {
 
     assertEquals(List(1, 2, 2, 3), List(None, Some("key"), Some("key"), None).map(plant))
     assertEquals("leek", await(withPekkosAsk))
+  }
+
+  @Test
+  def keepsAKeyUnique(): Unit = {
+    val key = Garden.BedKey
+    val sharding = ClusterSharding(system)
+    sharding.init(Entity(key)(context => Garden(context.entityId, context.shard, Promise())).withUnique(Garden.FirstPlant))
+    def plant(id: String) = sharding.entityRefFor(key, id).askWithStatus[Int](Garden.Plant(List("leek"), _))
+    await(plant("north"))
+
+    assertEquals("first", await(plant("south").failed).asInstanceOf[ReplicationException.DuplicateKey].constraint)
+    assertEquals(Some("north"), await(sharding.lookup(Garden.FirstPlant, Key("leek"))))
+    assertEquals(None, await(org.uitto.scaladsl.ClusterSharding.apply(system).lookup(Garden.FirstPlant, Key("pea"), timeout)))
   }
 
   @Test

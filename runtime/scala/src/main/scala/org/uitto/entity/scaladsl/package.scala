@@ -5,9 +5,10 @@ import org.apache.pekko.actor.typed.{ActorRef, ActorSystem, Behavior, RecipientR
 import org.apache.pekko.pattern.StatusReply
 import org.apache.pekko.util.Timeout
 import org.uitto.{entity => javadsl}
-import scala.concurrent.Future
+import scala.concurrent.{ExecutionContext, Future}
 import scala.jdk.DurationConverters._
 import scala.jdk.FutureConverters._
+import scala.jdk.javaapi.OptionConverters
 
 /** Replaces `org.apache.pekko.cluster.sharding.typed.scaladsl`; see docs/guide/scala.md. */
 package object scaladsl {
@@ -17,6 +18,7 @@ package object scaladsl {
   type EntityTypeKey[Command] = javadsl.EntityTypeKey[Command]
   type ShardingEnvelope[Command] = javadsl.ShardingEnvelope[Command]
   type Key = javadsl.Key
+  type Unique[State] = javadsl.Unique[State]
   type View[State, Value] = javadsl.View[State, Value]
 
   /** A reference to an entity. It is the Java one without a wrapper, so that Kryo can serialize it. */
@@ -87,6 +89,13 @@ package object scaladsl {
     def row(key: Key): Row[Done] = javadsl.View.row(key)
   }
 
+  object Unique {
+
+    /** Defines a unique constraint; see [[org.uitto.entity.Unique]]. */
+    def apply[State](typeKey: EntityTypeKey[_], name: String, version: Int)(key: State => Option[Key]): Unique[State] =
+      org.uitto.scaladsl.Uniques.of(typeKey, name, version, key)
+  }
+
   object ClusterShardingSettings {
     def apply(system: ActorSystem[_]): ClusterShardingSettings = javadsl.ClusterShardingSettings.create(system)
   }
@@ -111,6 +120,10 @@ package object scaladsl {
       asJava.entityRefFor(typeKey, entityId).asInstanceOf[EntityRef[Command]]
 
     def query[Value](view: View[_, Value]): ViewQuery[Value] = new ViewQuery(asJava.query(view))
+
+    /** Returns the id of the entity that has a unique key. */
+    def lookup(constraint: Unique[_], key: Key)(implicit timeout: Timeout): Future[Option[String]] =
+      asJava.lookup(constraint, key, timeout.duration.toJava).asScala.map(OptionConverters.toScala(_))(ExecutionContext.parasitic)
   }
 
   object ClusterSharding {

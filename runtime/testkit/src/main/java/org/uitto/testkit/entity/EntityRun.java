@@ -18,6 +18,8 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
@@ -95,6 +97,12 @@ public final class EntityRun {
             next = page.next();
         } while (next.isPresent());
         return rows;
+    }
+
+    /** Returns the id of the entity that has a unique key. Waits for the end of any fault that prevents that. */
+    public Optional<String> lookup(Unique<?> constraint, Key key) {
+        return await(
+                retry(() -> ClusterSharding.get(cluster.system().system()).lookup(constraint, key, FAULTS_DURATION)));
     }
 
     /** Sends a command with an idempotency key, and retries it until it has a reply or is rejected. Does not wait. */

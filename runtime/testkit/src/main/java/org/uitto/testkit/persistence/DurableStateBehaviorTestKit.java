@@ -2,10 +2,13 @@ package org.uitto.testkit.persistence;
 
 import com.typesafe.config.Config;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewRow;
 import org.uitto.replicated.SentMessage;
@@ -78,6 +81,11 @@ public final class DurableStateBehaviorTestKit<Command, State> {
     /** See {@link EventSourcedBehaviorTestKit#getRows}. */
     public <Value> List<ViewRow<Value>> getRows(View<State, Value> view, String entityId) {
         return kit.getRows(view, entityId);
+    }
+
+    /** See {@link EventSourcedBehaviorTestKit#getKey}. */
+    public Optional<Key> getKey(Unique<State> constraint) {
+        return kit.getKey(constraint);
     }
 
     /** Sets up the behavior again, with the deserialized copy of the last persisted state. */

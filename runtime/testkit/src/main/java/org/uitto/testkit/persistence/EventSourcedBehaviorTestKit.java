@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
@@ -13,6 +14,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Signal;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.actor.EntityActor;
@@ -186,6 +189,12 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
         runPiped();
         return ViewFunctions.inspect(
                 view, entityId, entity.exists() ? entity.state() : null, KryoCodec.get(verifier.system()));
+    }
+
+    /** Returns the key that the entity has in a unique constraint. {@code EntityTestKit} also rejects duplicates. */
+    public Optional<Key> getKey(Unique<State> constraint) {
+        runPiped();
+        return Optional.ofNullable(entity.exists() ? entity.state() : null).flatMap(constraint::keyOf);
     }
 
     /** Sets up the behavior again, and recovers its state from the deserialized events. */

@@ -24,7 +24,6 @@ import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
-import org.uitto.replicated.internal.proxy.AskFailure;
 
 /**
  * The definition of an {@link EntityStateMachine}, as the behavior that nodes and test kits start. Only the synchronous
@@ -106,7 +105,7 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
         try {
             decision = standalone().handle(entities, command);
         } catch (RejectionException e) {
-            throw new AskFailure(e.rejection()).toException();
+            throw e.forCaller();
         }
         if (decision.has(Step.Control.STASH)) {
             throw new IllegalStateException(

@@ -22,8 +22,8 @@ import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.UniqueRows;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.idempotency.KeyTask;
 import org.uitto.replicated.internal.machine.Mailboxes;
-import org.uitto.replicated.internal.messaging.MessageSettings;
 import org.uitto.store.internal.rows.Row;
 
 /**
@@ -148,9 +148,7 @@ final class Indexer {
                             .min()
                             .orElse(0);
             coversAll = first == 0;
-            maxEntryBytes = MessageSettings.of(
-                            declarations.context.system().settings().config())
-                    .maxMessageBytes();
+            maxEntryBytes = KeyTask.maxChangeBytes(declarations.context);
             listEntities(first, Optional.empty());
         }
         return Decision.none(table);

@@ -56,5 +56,10 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
      */
     record Task<Command>(
             String entityId, List<?> reads, Function<EntityTable, Decision<EntityEvent, EntityTable>> action)
-            implements UniqueCommand<Command> {}
+            implements UniqueCommand<Command> {
+        @Override
+        public String toString() {
+            return "a task of the unique constraints";
+        }
+    }
 }

@@ -16,7 +16,6 @@ import org.uitto.replicated.internal.idempotency.KeyRows.Schedule;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RowsChanged.Change;
 import org.uitto.replicated.internal.machine.StateMachineContext;
-import org.uitto.replicated.internal.messaging.MessageSettings;
 import org.uitto.store.internal.rows.Row;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.Rows;
@@ -55,8 +54,7 @@ final class KeyRemover {
         this.mailboxes = mailboxes;
 
         this.sweepIntervalMillis = sweepIntervalMillis;
-        long halfEntryBytes =
-                MessageSettings.of(context.system().settings().config()).maxMessageBytes();
+        long halfEntryBytes = KeyTask.maxChangeBytes(context);
         this.pageSize = (int) Math.min(MAX_PAGE_SIZE, 1 + halfEntryBytes / MAX_REMOVAL_BYTES);
     }
 

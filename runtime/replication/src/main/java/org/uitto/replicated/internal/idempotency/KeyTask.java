@@ -3,6 +3,8 @@ package org.uitto.replicated.internal.idempotency;
 import java.util.List;
 import java.util.function.Function;
 import org.uitto.replicated.internal.machine.RowsChanged.Change;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.messaging.MessageSettings;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.Rows;
 
@@ -13,4 +15,9 @@ import org.uitto.store.internal.rows.Rows;
  * @param reads the stored rows that it reads
  * @param changes computes the changes from the speculative rows
  */
-public record KeyTask(String entityId, List<RowKey> reads, Function<Rows, List<Change>> changes) {}
+public record KeyTask(String entityId, List<RowKey> reads, Function<Rows, List<Change>> changes) {
+    /** Returns the size up to which a task may collect changes of rows: half of a log entry. */
+    public static long maxChangeBytes(StateMachineContext context) {
+        return MessageSettings.of(context.system().settings().config()).maxMessageBytes();
+    }
+}

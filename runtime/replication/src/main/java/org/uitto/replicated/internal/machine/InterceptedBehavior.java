@@ -85,11 +85,16 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         }
 
         /** Keeps the state of the decision, unless the interceptor changes an event or its result. */
-        @SuppressWarnings("ReferenceEquality") // An interceptor that only observes passes on the identical objects.
+        @SuppressWarnings({"ReferenceEquality", "unchecked"
+        }) // An interceptor that only observes passes on the identical objects.
         private Decision<Event, State> withInterceptedEvents(State before, Decision<Event, State> decision) {
             State state = before;
             boolean isChanged = false;
             for (Event event : decision.events()) {
+                if (event instanceof RowsChanged rows) { // Followers apply it in the layer above.
+                    state = (State) rows.applyToState(state);
+                    continue;
+                }
                 Set<State> results = Collections.newSetFromMap(new IdentityHashMap<>());
                 state = intercept(state, event, (given, applied) -> {
                     State after = applyOne(given, applied);
@@ -163,6 +168,11 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         @Override
         public Failures failures(State state) {
             return machine.failures(state);
+        }
+
+        @Override
+        public Constraints constraints(State state) {
+            return machine.constraints(state);
         }
 
         @Override

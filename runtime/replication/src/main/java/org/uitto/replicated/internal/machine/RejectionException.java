@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.machine;
 
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 
@@ -16,5 +17,13 @@ public final class RejectionException extends IllegalStateException {
 
     public Rejection rejection() {
         return new Rejection(code, String.valueOf(getMessage()));
+    }
+
+    /** Returns the exception that a proxy would report, for a test kit without one. */
+    public ReplicationException forCaller() {
+        String text = rejection().message();
+        return code == ErrorCode.DUPLICATE_KEY
+                ? new ReplicationException.DuplicateKey(text, Rejection.constraintIn(text))
+                : new ReplicationException.Rejected(text);
     }
 }

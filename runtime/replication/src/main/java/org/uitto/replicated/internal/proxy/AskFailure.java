@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.proxy;
 import org.apache.pekko.actor.Status;
 import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.TaggedFields;
@@ -15,11 +14,7 @@ import org.uitto.replicated.internal.protocol.TaggedFields;
 public record AskFailure(Rejection reason) implements KryoSerializable {
     /** Returns the message that fails an ask with the exception that a proxy would report. */
     public Status.Failure toStatus() {
-        return new Status.Failure(toException());
-    }
-
-    public ReplicationException toException() {
-        return FailureReporter.rejection(reason.toResult(0, 0));
+        return new Status.Failure(FailureReporter.rejection(reason.toResult(0, 0)));
     }
 
     /** Layout: the text, and the tagged fields of the code. */

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.uitto.entity.internal.host.ActivationCommand;
+import org.uitto.entity.internal.unique.UniqueCommand;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.effect.Decision;
@@ -108,7 +109,7 @@ final class HandlerChecker<Command, Event, State>
         Fingerprint before = track(state, "it was given to the command handler for " + description);
         List<String> repliedBefore = replied.get();
         int scheduledBefore = scheduledCount.getAsInt();
-        mayAct = command instanceof ActivationCommand;
+        mayAct = command instanceof ActivationCommand || command instanceof UniqueCommand;
         try {
             return handler.get();
         } finally {

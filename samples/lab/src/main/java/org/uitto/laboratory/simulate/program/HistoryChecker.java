@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
+import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.ReferenceModel.Event;
 import org.uitto.laboratory.simulate.program.ReferenceModel.Message;
@@ -150,7 +151,7 @@ final class HistoryChecker {
     }
 
     /** Commands that share a key have the same id, and differ in their items. */
-    private Request requestOf(long id, long digest) {
+    Request requestOf(long id, long digest) {
         List<Request> candidates = Objects.requireNonNull(byId.get(id), "An event has no command");
         Request last = candidates.get(candidates.size() - 1);
         return Values.digestOf(last.action.items()) == digest ? last : candidates.get(0);
@@ -266,6 +267,11 @@ final class HistoryChecker {
             return kind == Kind.DEFER;
         } else if (failure instanceof ReplicationException.OutboxFull) {
             return kind == Kind.SEND;
+        } else if (failure instanceof ReplicationException.DuplicateKey) {
+            return kind == Kind.ADD && program.has(Feature.UNIQUE);
+        } else if (failure instanceof ReplicationException.UniqueUnavailable) {
+            return program.has(Operation.UPDATE)
+                    && String.valueOf(failure.getMessage()).contains("--allow-removal");
         }
         boolean isStashFull = program.has(Feature.STASH)
                 && String.valueOf(failure.getMessage()).contains("stash is full");

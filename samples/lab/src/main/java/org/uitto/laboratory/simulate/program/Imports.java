@@ -3,10 +3,13 @@ package org.uitto.laboratory.simulate.program;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.GroupLayout;
@@ -21,6 +24,7 @@ import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Change;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.State;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
 
 /** Imports entities into a running cluster. */
@@ -58,8 +62,9 @@ record Imports(Program program, EntityCluster cluster, ProgramRequests client, S
                     : new EntityEvent.Happened(entityId, changes.get(0)).numbered();
             events.add(new OldEvent(events.size() + 1, List.of(event)));
         }
-        Supplier<CompletionStage<ImportAnswer>> send =
-                () -> operator.entities().layout(TIMEOUT).thenCompose(layout -> {
+        Supplier<CompletionStage<ImportAnswer>> send = () -> operator.entities()
+                .layout(TIMEOUT)
+                .thenCompose(layout -> {
                     String owner = GroupLayout.nameOf(Cart.KEY, layout.ownerOf(Cart.KEY.sliceOf(entityId)));
                     return AskPattern.<Object, ImportAnswer>ask(
                             operator.process().raft().ref(Object.class, owner),
@@ -67,7 +72,11 @@ record Imports(Program program, EntityCluster cluster, ProgramRequests client, S
                                     entityId, "Cart|", from, events.subList(from, to), to == events.size(), replyTo),
                             TIMEOUT,
                             system.scheduler());
-                });
+                })
+                .exceptionallyCompose(
+                        failure -> StageFailures.causeOf(failure) instanceof ReplicationException.DuplicateKey
+                                ? CompletableFuture.completedFuture(new ImportAnswer(0, Optional.empty()))
+                                : CompletableFuture.failedFuture(failure));
         return cluster.retryAsync("An import keeps failing", send).thenAccept(answer -> {
             if (answer.upTo() >= to) {
                 requests.subList(from, to)

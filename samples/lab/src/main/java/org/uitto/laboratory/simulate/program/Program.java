@@ -64,7 +64,9 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         /** Migrations have {@code @SchemaVersion}. */
         DECLARED_VERSIONS(0.5),
         /** Classes are identified by their names, from the start or from a later release on. */
-        NO_IDS(0.4);
+        NO_IDS(0.4),
+        /** The type has the constraints of {@link UniqueChecker}. Drawn separately, because it depends on the setup. */
+        UNIQUE(0);
 
         private final double probability;
 
@@ -78,7 +80,7 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         StateKind state = random.chance(0.3) ? StateKind.MUTABLE : anyOf(random, StateKind.values());
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature feature : Feature.values()) {
-            if (random.chance(feature.probability)) {
+            if (feature != Feature.UNIQUE && random.chance(feature.probability)) {
                 features.add(feature);
             }
         }
@@ -125,6 +127,15 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
     /** Returns whether the log may have whole states, as the leader's release has written them. */
     boolean logsStates() {
         return style == Style.DURABLE_STATE || has(Operation.REBUILD) || has(Operation.IMPORT);
+    }
+
+    /** Adds unique constraints, unless an operation needs several groups or an old protocol version. */
+    Program withUniqueKeys() {
+        Set<Feature> all = EnumSet.of(Feature.UNIQUE);
+        all.addAll(features);
+        return has(Operation.SPLIT) || has(Operation.UPGRADE)
+                ? this
+                : new Program(style, state, all, settings, operations);
     }
 
     boolean has(Feature feature) {

@@ -174,6 +174,7 @@ final class ProgramRequests {
             request.replies.add(reply);
             request.repliedNanos = Math.min(request.repliedNanos, world.nowNanos());
         } else {
+            request.failedNanos = world.nowNanos();
             request.failures.add(failure instanceof CompletionException ? failure.getCause() : failure);
             if (request.hasKey && request.attemptCount < MAX_ATTEMPTS) {
                 after(random.below(500), sender, next -> attempt(next, request, first));

@@ -25,6 +25,7 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
+import org.uitto.entity.Unique;
 import org.uitto.entity.internal.rebuild.ExportPage;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
@@ -64,6 +65,7 @@ public final class ProgramWorkload implements Workload {
     private final EntityCluster cluster;
     private final ProgramRequests client;
     private final ViewChecker views;
+    private final UniqueChecker unique;
     private final Rollouts rollouts;
     private final Map<ActorSystem<?>, ActorRef<StatusReply<View>>> observers = new HashMap<>();
     /** The time by which the latest erasure of an entity was committed. */
@@ -84,6 +86,7 @@ public final class ProgramWorkload implements Workload {
         this.random = world.random("schedule");
         this.client = new ProgramRequests(program, cluster);
         this.views = new ViewChecker(program, cluster);
+        this.unique = new UniqueChecker(program, cluster);
         this.rollouts = new Rollouts(program, cluster, random);
         Stream.concat(Stream.of(program.style(), program.state()), program.features().stream())
                 .forEach(choice -> cluster.count("PROGRAM: " + choice));
@@ -91,7 +94,9 @@ public final class ProgramWorkload implements Workload {
 
     /** Returns a cluster with the program of the world's seed. The setup must keep all events. */
     public static EntityCluster cluster(World world, ClusterSetup setup) {
-        Program program = Program.generate(world.random("program"), setup.operations());
+        Program drawn = Program.generate(world.random("program"), setup.operations());
+        Program program =
+                setup.groups() == 1 && world.random("unique keys").chance(0.5) ? drawn.withUniqueKeys() : drawn;
         return new EntityCluster(
                 world,
                 setup,
@@ -109,6 +114,7 @@ public final class ProgramWorkload implements Workload {
                         Cart.KEY,
                         context -> CartBehaviors.of(new Cart(
                                 program, release, context.getEntityId(), observer, () -> isReceiverFailing, null)))
+                .withUnique(unique.constraintsOf(release).toArray(Unique<?>[]::new))
                 .withViews(CartView.of(program, release).stream()
                         .map(each -> each.view)
                         .toArray(org.uitto.entity.View<?, ?>[]::new));
@@ -167,6 +173,7 @@ public final class ProgramWorkload implements Workload {
     public void send(EntityProcess sender, String entityId) {
         if (rollouts.mayServe(sender) && sentSinceCheck++ < MAX_REQUESTS_PER_CHECK) {
             client.sendAny(sender, entityId);
+            unique.send(sender);
             if (program.has(Feature.VIEWS) && random.chance(0.3)) {
                 views.send(sender);
             }
@@ -189,7 +196,8 @@ public final class ProgramWorkload implements Workload {
     public boolean prepare(OperatorAction action) {
         hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
         client.usesKeys = action != OperatorAction.CLOCK_JUMP;
-        return action != OperatorAction.DIVERGENT_SNAPSHOT;
+        boolean splits = action == OperatorAction.SPLIT || action == OperatorAction.MIXED;
+        return action != OperatorAction.DIVERGENT_SNAPSHOT && !(splits && program.has(Feature.UNIQUE));
     }
 
     @Override
@@ -258,8 +266,11 @@ public final class ProgramWorkload implements Workload {
                         .map(EventEnvelope::event));
         HistoryChecker history =
                 new HistoryChecker(program, cluster.isFailureFree(), client.requests, client.deleted, erasedNanos);
-        history.check(events, states);
         views.models = history.models;
+        history.check(events, states);
+        unique.check(
+                events, history, client.requests, erasedNanos.values().stream().reduce(undoneNanos, Math::max));
+        unique.checkFinalStates(states);
         views.checkFinalStates(states);
         views.checkAnswers(history, erasedNanos, undoneNanos, states.keySet());
         SimulatedEntityType<?> type = operator().entities();
@@ -297,6 +308,7 @@ public final class ProgramWorkload implements Workload {
         client.requests.subList(requestCount, client.requests.size()).clear(); // No event explains this read.
         HistoryChecker.requireEqual("A repaired state is wrong", expected, HistoryChecker.withoutId(actual), id);
         states.put(id, actual);
+        unique.checkFinalStates(states);
         views.checkFinalStates(states);
     }
 

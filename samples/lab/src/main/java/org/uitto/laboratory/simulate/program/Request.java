@@ -45,6 +45,9 @@ final class Request {
     /** The time of the first reply. */
     long repliedNanos = Long.MAX_VALUE;
 
+    /** The time of the last failure. */
+    long failedNanos;
+
     Request(String entityId, Action action, long sentNanos, String sender) {
         this.entityId = entityId;
         this.action = action;

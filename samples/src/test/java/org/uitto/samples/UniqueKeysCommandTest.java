@@ -1,0 +1,107 @@
+package org.uitto.samples;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.samples.ErasurePageTest.assertRuns;
+import static org.uitto.samples.ErasurePageTest.move;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.internal.testing.OneNode;
+import org.uitto.internal.testing.Waiting;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.samples.ErasurePageTest.Address;
+import org.uitto.samples.ErasurePageTest.Customer;
+import org.uitto.tools.server.LoopbackPorts;
+
+/** Runs the commands of docs/guide/unique-keys.md on a node with RocksDB. */
+@Tag("thorough")
+class UniqueKeysCommandTest {
+    private static final Unique<Address> STREET = Unique.of(
+            Customer.KEY,
+            "street",
+            1,
+            address -> Optional.of(Key.of(address.street().toUpperCase(Locale.ROOT))));
+
+    private final int port = LoopbackPorts.one();
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private NodeInThisProcess start(Unique<?>... constraints) throws IOException {
+        Config settings = ConfigFactory.parseString(ErasurePageTest.REGISTRATIONS
+                        + "\nuitto { entities.store = disk, store.min-free-space = 64 MiB, erasure.delay = 10 ms }")
+                .withFallback(OneNode.patientSettings(folder, port));
+        NodeInThisProcess node = NodeInThisProcess.start(folder, settings);
+        ClusterSharding.get(node.system())
+                .init(Entity.of(Customer.KEY, context -> new Customer()).withUnique(constraints));
+        return node;
+    }
+
+    private boolean isStored(String suffix, String text) throws IOException {
+        try (Stream<Path> paths = Files.walk(folder)) {
+            for (Path path : paths.filter(Files::isRegularFile).toList()) {
+                if (path.toString().endsWith(suffix)
+                        && Files.readString(path, StandardCharsets.ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    @Test
+    void anOperatorFindsDuplicatesErasesAKeyAndRemovesTheConstraint() throws IOException {
+        try (NodeInThisProcess node = start()) {
+            move(node, "anna", "High Street");
+            move(node, "bert", "high street");
+        }
+        try (NodeInThisProcess node = start(STREET)) {
+            assertInstanceOf(
+                    ReplicationException.DuplicateKey.class,
+                    assertThrows(CompletionException.class, () -> move(node, "cleo", "High street"))
+                            .getCause());
+            String listing = """
+                    street (version 1): ready, entities to correct: 2
+                    street (version 1): Customer "anna": duplicate key ["HIGH STREET"]
+                    street (version 1): Customer "bert": duplicate key ["HIGH STREET"]
+                    """;
+            assertTrue(Files.readString(Path.of("../docs/guide/unique-keys.md")).contains(listing));
+            assertRuns(node, 1, listing, "unique", "Customer");
+            assertRuns(node, 1, "duplicate key (2)", "status");
+            assertRuns(node, 1, "cannot be split", "split", Customer.KEY.group(), "--yes");
+            for (String street : List.of("qwxzvk", "Low Street")) {
+                move(node, "bert", street);
+                assertRuns(node, 0, "", "snapshot", Customer.KEY.group());
+                Waiting.await().ignoreExceptions().until(() -> isStored(".sst", "QWXZVK"));
+            }
+            assertRuns(node, 0, "\"conflicts\":0", "unique", "Customer", "--json");
+            assertRuns(node, 0, "", "erase", "Customer", "bert", "--yes");
+            Waiting.await().ignoreExceptions().untilAsserted(() -> assertFalse(isStored("", "QWXZVK")));
+            assertRuns(node, 1, "The constraints are [street]", "unique", "Customer", "--allow-removal", "road");
+            assertRuns(node, 0, "Until ", "unique", "Customer", "--allow-removal", "street");
+        }
+        try (NodeInThisProcess node = start()) {
+            move(node, "cleo", "High Street");
+            assertRuns(node, 0, "has no unique constraints", "unique", "Customer");
+        }
+    }
+}

@@ -218,7 +218,9 @@ final class UniqueChecker {
     /** Requires that exactly the keys of the final states are taken. */
     void checkFinalStates(Map<String, View> states) {
         // An operator may have deleted an entity since the replay.
-        lastEntries.keySet().removeIf(id -> states.containsKey(id) && states.get(id).sum() == 0);
+        lastEntries
+                .keySet()
+                .removeIf(id -> states.containsKey(id) && states.get(id).sum() == 0);
         EntityProcess operator = cluster.commands().process();
         LongStream.range(0, program.has(Feature.UNIQUE) ? SEATS : 0).forEach(seat -> {
             Optional<String> expected = lastEntries.entrySet().stream()

@@ -15,6 +15,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.InterceptedBehavior;
+import org.uitto.replicated.internal.machine.StoredValues;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.DetectedBug.Kind;
 import org.uitto.testkit.internal.support.ValueComparator;
@@ -149,7 +150,12 @@ final class HandlerChecker<Command, Event, State>
 
     /** Reports a finding if replaying an event gave a different state. */
     void requireSame(Applied<Event, State> first, State again, String when) {
-        if (!values.same(first.after(), again)) {
+        // Without a log, an event also changes the rows of unique keys. A replica gets these in an event of their own.
+        Object comparable = again;
+        if (again instanceof StoredValues stored && !stored.rows().isEmpty()) {
+            comparable = stored.withRows(StoredValues.rowsOf(first.after()));
+        }
+        if (!values.same(first.after(), comparable)) {
             report.accept(
                     new DetectedBug(
                             Kind.EVENT_HANDLER_NOT_DETERMINISTIC,

@@ -12,6 +12,7 @@ import org.uitto.kryo.internal.schema.ClassSchema;
 @SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.
 final class SchemaCollector {
     private static final int SLOTS = 8;
+    private static final int EXACT_BITS = 8;
 
     private final SchemaRegistry registry;
     private final IdentityHashMap<ClassSchema, ClassShapes> byFirst = new IdentityHashMap<>();
@@ -22,7 +23,9 @@ final class SchemaCollector {
     private ClassSchema[] collected = new ClassSchema[8];
     private int count;
     private long objectNumber;
-    private ClassShapes latestExact = ClassShapes.NONE;
+
+    /** Recent results of {@link #exactSchemas}, by a hash of their ids. States, rows and messages alternate, and interning encodes the schemas. */
+    private final @Nullable ClassShapes[] recentExact = new ClassShapes[1 << EXACT_BITS];
 
     SchemaCollector(SchemaRegistry registry) {
         this.registry = registry;
@@ -74,10 +77,20 @@ final class SchemaCollector {
 
     /** Returns exactly the schemas that the object needs, so that equal objects have equal schemas. */
     ClassShapes exactSchemas() {
-        if (latestExact.count() != count || !latestExact.holds(collected, count)) {
-            latestExact = count == 0 ? ClassShapes.NONE : registry.intern(collected, count);
+        if (count == 0) {
+            return ClassShapes.NONE;
         }
-        return latestExact;
+        int hash = 0;
+        for (int i = 0; i < count; i++) {
+            hash = (hash + collected[i].id()) * 0x9E3779B9;
+        }
+        int slot = hash >>> (Integer.SIZE - EXACT_BITS);
+        ClassShapes exact = recentExact[slot];
+        if (exact == null || exact.count() != count || !exact.holds(collected, count)) {
+            exact = registry.intern(collected, count);
+            recentExact[slot] = exact;
+        }
+        return exact;
     }
 
     /** Returns the schemas that the object needs, and possibly some that similar objects have needed. */

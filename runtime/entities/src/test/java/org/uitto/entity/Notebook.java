@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.Thrown;
 import org.uitto.kryo.KryoSerializable;
@@ -58,6 +59,9 @@ final class Notebook extends ReplicatedBehavior<Notebook.Command, Notebook.Writt
 
     /** The fault of the record classes, which all nodes of the process share. */
     static volatile Fault ofClasses = Fault.NONE;
+
+    /** Counts the calls of the event handler in the whole process. */
+    static final AtomicInteger APPLIED_COUNT = new AtomicInteger();
 
     sealed interface Command extends KryoSerializable {}
 
@@ -140,6 +144,7 @@ final class Notebook extends ReplicatedBehavior<Notebook.Command, Notebook.Writt
     @SuppressWarnings("NullAway") // A null state is one of the faults.
     protected EventHandler<Lines, Written> eventHandler() {
         return (state, written) -> {
+            APPLIED_COUNT.incrementAndGet();
             boolean isPoison = written.line().equals(POISON);
             fault.raiseIf(Fault.EVENT_HANDLER, isPoison);
             List<String> all = new ArrayList<>(state.all());

@@ -75,6 +75,7 @@ final class ActiveEntityCache<Command> {
 
     private BooleanSupplier isMemoryFull = () -> false;
     private @Nullable ViewFunctions views;
+    private boolean defersRows;
     private boolean hasLoggedPassivationFailure;
     private boolean hasLoggedLostChange;
     private Consumer<Class<?>> stateClasses = type -> {};
@@ -132,6 +133,11 @@ final class ActiveEntityCache<Command> {
     /** Makes it compute the rows of each new state. */
     void useViews(ViewFunctions functions) {
         views = functions.views().isEmpty() ? null : functions;
+    }
+
+    /** Sets whether rows are left to the index of the views, which computes them only for the last state of each entity. */
+    void setDefersRows(boolean defers) {
+        defersRows = defers;
     }
 
     private @Nullable ActiveEntity<Command> find(String id) {
@@ -303,7 +309,7 @@ final class ActiveEntityCache<Command> {
             }
         }
         ViewFunctions functions = views;
-        if (functions != null && isLatest) {
+        if (functions != null && isLatest && !defersRows) {
             Object latest = state;
             record.setViewRows(
                     functions.rowsOf(id, function -> instance.runner().compute(latest, function)));

@@ -53,6 +53,9 @@ import org.uitto.replicated.internal.memory.HeapMonitor;
  * and event to the entity concerned, whose handlers see only its own state.
  */
 final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Command>, EntityEvent, EntityTable> {
+    /** A commit with more events is a replay of the log, in which an entity probably has several. */
+    private static final int REPLAY_EVENTS = 1_000;
+
     private final EntityHost<Command> definition;
     private final StateMachineContext context;
     private final EntityTypeKey<Command> key;
@@ -79,6 +82,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     /** The split state that was last passed to the handovers. */
     private @Nullable SplitState passedOn;
+
+    /** The events of the present commit that have been applied. */
+    private long eventCount;
 
     EntityStateMachine(EntityHost<Command> definition, StateMachineContext context) {
         this.definition = definition;
@@ -324,8 +330,14 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public EntityTable apply(EntityTable entities, List<EntityEvent> logged) {
         EntityTable after = entities;
-        for (EntityEvent event : logged) {
-            after = events.apply(after, event);
+        eventCount += logged.size();
+        active.setDefersRows(eventCount > REPLAY_EVENTS);
+        try {
+            for (EntityEvent event : logged) {
+                after = events.apply(after, event);
+            }
+        } finally {
+            active.setDefersRows(false);
         }
         return after;
     }
@@ -385,6 +397,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     }
 
     private void onSignal(EntityTable entities, ReplicaSignal signal) {
+        eventCount = 0;
         if (rebuilds != null && recovery != null) {
             rebuilds.onSignal(signal);
             recovery.repairIfDisputed(entities);

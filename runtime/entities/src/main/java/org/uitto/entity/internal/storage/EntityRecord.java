@@ -90,6 +90,15 @@ public class EntityRecord {
         return rows;
     }
 
+    /** Returns the rows of its serialized {@code state}. After a restart, the builder and the first checksum both need these. */
+    final EntityRows viewRowsOfStored(String entityId, RestingValue state, ViewFunctions functions) {
+        EntityRows rows = viewRows;
+        if (rows == null) {
+            return viewRows(entityId, functions);
+        }
+        return rows.isOfStoredForm() ? rows : functions.rowsOfStored(entityId, () -> state);
+    }
+
     final EntityRows computeViewRows(String entityId, ViewFunctions functions) {
         return this instanceof FailedEntityRecord
                 ? functions.failed(entityId, "it has failed on this node; see UittoEntityFailed")

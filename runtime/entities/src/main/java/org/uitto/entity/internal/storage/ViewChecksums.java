@@ -63,7 +63,7 @@ final class ViewChecksums {
                         StructuralChecksum.combine(StructuralChecksum.ofText(entity.getKey()), record.sequenceNr());
                 RestingValue state = record.serialized(codec);
                 add(shared, STATES, state);
-                EntityRows rows = functions.rowsOfStored(entity.getKey(), () -> state);
+                EntityRows rows = record.viewRowsOfStored(entity.getKey(), state, functions);
                 for (int row = 0; row < rows.keys().length; row++) {
                     byte[] key = rows.keys()[row];
                     int view = 0;

@@ -142,13 +142,19 @@ public final class ViewIndex {
                 inherited =
                         null; // These rows lack the change. A new group may get protocol version 5 after its parent.
             } else if (seen.add(change.entityId)
-                    && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))) {
+                    && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))
+                    && !isLeftToBuilder(change.entityId)) {
                 put(change.entityId, change.record);
             }
             change.previous = null;
             change.record = null;
             change = previous;
         }
+    }
+
+    /** Returns whether the builder of the heap store has yet to start the slice of an entity. */
+    private boolean isLeftToBuilder(String entityId) {
+        return store == null && !views.get(0).isReady && key.sliceOf(entityId) > views.get(0).builtSlices;
     }
 
     private void start() {

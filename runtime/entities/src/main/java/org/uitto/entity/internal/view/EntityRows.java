@@ -9,14 +9,16 @@ import org.uitto.kryo.RestingValue;
  *
  * @param keys in ascending order; see {@link ViewKeys}
  * @param exceededLimit which limit the rows of a view exceed, in words; null if none
+ * @param isOfStoredForm whether the functions have got a deserialized copy of the state
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record EntityRows(
         int slice,
         byte[][] keys,
         RestingValue[] values,
-        @Nullable String exceededLimit) {
-    public static final EntityRows NONE = new EntityRows(0, new byte[0][], new RestingValue[0], null);
+        @Nullable String exceededLimit,
+        boolean isOfStoredForm) {
+    public static final EntityRows NONE = new EntityRows(0, new byte[0][], new RestingValue[0], null, false);
 
     private static final int OVERHEAD_BYTES_PER_ROW = 200;
 

@@ -21,6 +21,7 @@ import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.copy.Immutability;
 
 /** Calls the functions of an entity type's views. One that fails yields a {@link Kind#FAILURE} row, and never an exception. Thread-safe. */
 public final class ViewFunctions {
@@ -77,8 +78,12 @@ public final class ViewFunctions {
      *
      * @param withState calls a function with a state whose changes no other call sees
      */
-    @SuppressWarnings("unchecked") // A function throws a ClassCastException for another state.
     public EntityRows rowsOf(String entityId, Function<Function<Object, Object>, Object> withState) {
+        return collect(entityId, withState).result(false);
+    }
+
+    @SuppressWarnings("unchecked") // A function throws a ClassCastException for another state.
+    private Collector collect(String entityId, Function<Function<Object, Object>, Object> withState) {
         Collector rows = new Collector(entityId);
         for (int i : order) {
             try {
@@ -97,7 +102,7 @@ public final class ViewFunctions {
                 rows.addFailure(keys.get(i), cause instanceof ViewLimitException ? cause.getMessage() : cause);
             }
         }
-        return rows.result();
+        return rows;
     }
 
     /** Returns the rows of a state in its stored form. */
@@ -106,13 +111,16 @@ public final class ViewFunctions {
         try {
             var runner = HandlerRunner.ofEntity(behaviors.apply(entityId));
             RestingValue state = stored.call();
+            Object first = runner.fromSnapshot(codec.wake(state));
+            boolean isShared = views.size() == 1 || first == null || Immutability.isImmutable(first);
+            copies.add(first);
             while (copies.size() < views.size()) {
-                copies.add(runner.fromSnapshot(codec.wake(state)));
+                copies.add(isShared ? first : runner.fromSnapshot(codec.wake(state)));
             }
         } catch (Throwable e) {
             return failed(entityId, "its state cannot be loaded: " + ApplicationExceptionPolicy.describe(e));
         }
-        return rowsOf(entityId, function -> function.apply(copies.remove(0)));
+        return collect(entityId, function -> function.apply(copies.remove(0))).result(true);
     }
 
     /** Returns the rows of an entity whose state is unknown. */
@@ -121,7 +129,7 @@ public final class ViewFunctions {
         for (int i : order) {
             rows.addFailure(keys.get(i), reason);
         }
-        return rows.result();
+        return rows.result(false);
     }
 
     /** Returns the rows of a state as a query would, for a test kit. Throws if they would disable the view. */
@@ -141,12 +149,17 @@ public final class ViewFunctions {
     }
 
     /** Also sorts the rows, because a function that iterates over a set returns them in another order in each JVM. */
+    @SuppressWarnings("ReferenceEquality") // Equal values may be serialized differently.
     private static List<View.Row<RestingValue>> serialize(List<? extends View.Row<?>> rows, KryoCodec codec)
             throws KryoSerializationException {
         List<View.Row<RestingValue>> serialized = new ArrayList<>(rows.size());
         int totalBytes = 0;
+        Object previous = null;
         for (View.Row<?> row : rows) {
-            RestingValue bytes = codec.rest(row.value());
+            RestingValue bytes = row.value() == previous
+                    ? serialized.get(serialized.size() - 1).value()
+                    : codec.rest(row.value());
+            previous = row.value();
             if (bytes.lengthBytes() > View.MAX_VALUE_BYTES) {
                 throw new ViewLimitException("The value of a row", bytes.lengthBytes(), View.MAX_VALUE_BYTES, "bytes");
             }
@@ -196,8 +209,14 @@ public final class ViewFunctions {
                 number = row.key().equals(previous) ? number + 1 : 0;
                 previous = row.key();
                 rowKeys.add(own.rowKey(Kind.ROW, row.key().toBytes(), entityId, number));
-                values.add(row.value());
+                values.add(shared(row.value()));
             }
+        }
+
+        /** Rows of an entity often have the same value, also in different views. The heap then holds it once. */
+        private RestingValue shared(RestingValue value) {
+            RestingValue last = values.isEmpty() ? value : values.get(values.size() - 1);
+            return last.hasBytesOf(value) ? last : value;
         }
 
         void addFailure(ViewKeys view, @Nullable Object reason) {
@@ -206,14 +225,15 @@ public final class ViewFunctions {
             rowKeys.add(view.rowKey(Kind.FAILURE, new byte[0], entityId, 0));
         }
 
-        EntityRows result() {
+        EntityRows result(boolean isOfStoredForm) {
             return rowKeys.isEmpty()
                     ? EntityRows.NONE
                     : new EntityRows(
                             views.get(0).typeKey().sliceOf(entityId),
                             rowKeys.toArray(byte[][]::new),
                             values.toArray(RestingValue[]::new),
-                            exceededLimit);
+                            exceededLimit,
+                            isOfStoredForm);
         }
     }
 

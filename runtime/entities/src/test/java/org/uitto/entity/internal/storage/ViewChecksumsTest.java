@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
@@ -70,6 +71,22 @@ class ViewChecksumsTest {
 
         assertEquals(List.of(ViewKeys.of(VIEW)), ViewChecksums.viewsIn(restored));
         assertEquals(List.of(), ViewChecksums.differing(checksumsOf(live), restored));
+    }
+
+    @Test
+    void equalValuesOfAnEntityAreHeldOnce() {
+        View<Tags, List<String>> other = View.of(
+                KEY,
+                "other",
+                1,
+                (id, tags) -> List.of(View.row(Key.of(1), tags.all()), View.row(Key.of(2), tags.all())));
+
+        var values = new ViewFunctions(List.of(VIEW, other), CODEC, id -> new Article())
+                .rowsOfStored("a", () -> CODEC.rest(STATE))
+                .values();
+
+        assertSame(values[0], values[1]);
+        assertSame(values[0], values[2]);
     }
 
     @Test

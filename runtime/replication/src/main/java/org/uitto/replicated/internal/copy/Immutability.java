@@ -25,6 +25,11 @@ public final class Immutability {
 
     private Immutability() {}
 
+    /** Returns true if {@code value} is certainly deeply immutable. */
+    public static boolean isImmutable(Object value) {
+        return follows(value, null, Object.class, DeclaredType.UNKNOWN, 0);
+    }
+
     /** Returns true if {@code value} is certainly deeply immutable, given that {@code known} is. */
     public static boolean follows(Object value, Object known) {
         return follows(value, known, Object.class, DeclaredType.UNKNOWN, 0);

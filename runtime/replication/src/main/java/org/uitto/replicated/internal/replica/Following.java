@@ -49,7 +49,7 @@ final class Following<Command, Event, State> extends Applying<Command, Event, St
     public Behavior<ReplicaInput> onLeadershipGained(LeadershipGained gained) {
         SpeculativeState<State> speculative;
         try {
-            speculative = replica.applied.speculate(gained.uncommitted());
+            speculative = replica.applied.readUncommitted(gained.uncommitted());
         } catch (Throwable e) {
             return fail("The entries " + gained.uncommitted(), "applied", ApplicationExceptionPolicy.contain(e));
         }

@@ -81,7 +81,6 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         this.clockCorrection = new ClockCorrection<>(replica, leadership, this::propose);
     }
 
-    /** @param speculative the result of the uncommitted entries */
     static <Command, Event, State> Leading<Command, Event, State> enter(
             ReplicaContext<Command, Event, State> replica,
             LeadershipGained gained,
@@ -294,13 +293,8 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     void apply(EntryBatch batch) throws CodecException {
         replica.applied.apply(batch, leadership);
         if (batch.lastIndex() == lastIndexOfEarlierTerms) {
-            replica.handover.startRound();
-        }
-        if (batch.lastIndex() == lastIndexOfEarlierTerms
-                && replica.applied.diskStore().isPresent()) {
-            // The store gets the committed changes, which differ from the speculative ones if an entity has failed in
-            // only one of the two.
             leadership.startFrom(replica.applied.state());
+            replica.handover.startRound();
         }
     }
 

@@ -12,7 +12,6 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.state.OpenedSnapshot;
 import org.uitto.role.internal.StateMachineNotification;
 import org.uitto.role.internal.StateMachineNotification.Committed;
-import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.role.internal.StateMachineNotification.StateReplaced;
 
@@ -79,8 +78,6 @@ final class NoticeQueue<State> {
             return isOpen(store, replaced.restored());
         } else if (!store.usesDisk() || replica.setup.isStateless().getAsBoolean()) {
             return true;
-        } else if (events == null && first instanceof LeadershipGained gained) {
-            events = replica.applied.decodeAhead(gained.uncommitted());
         } else if (events == null
                 && first instanceof Committed committed
                 && !committed.batches().stream().allMatch(phase::hasHandled)) {

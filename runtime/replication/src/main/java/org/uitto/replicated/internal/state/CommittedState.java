@@ -430,22 +430,22 @@ public final class CommittedState<Event, State> {
         return earlierSchemas;
     }
 
-    /** Returns the state that results once {@code uncommitted}, the rest of the log, is committed too. */
-    public SpeculativeState<State> speculate(List<EntryBatch> uncommitted) throws CodecException {
-        return speculation(false).run(uncommitted);
+    /** Reads {@code uncommitted}, the rest of the log, for a new leader. That shows whether this node has the classes of its events. */
+    public SpeculativeState<State> readUncommitted(List<EntryBatch> uncommitted) throws CodecException {
+        return readAhead(false).run(uncommitted);
     }
 
-    private Speculation<Event, State> speculation(boolean onlyDecodes) {
-        return new Speculation<>(
-                reader, new SpeculativeState<>(state, sessions.timeMillis(), lineage), schemas, onlyDecodes);
+    private ReadAhead<Event, State> readAhead(boolean keepsEvents) {
+        return new ReadAhead<>(
+                reader, new SpeculativeState<>(state, sessions.timeMillis(), lineage), schemas, keepsEvents);
     }
 
-    /** Returns the events of the entries that are applied or speculated on next, and keeps them for that. */
+    /** Returns the events of the entries that are applied next, and keeps them for that. */
     public List<Event> decodeAhead(List<EntryBatch> next) {
         reader.forgetDecoded();
         codec.beginBatch();
         try {
-            speculation(true).run(next);
+            readAhead(true).run(next);
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e); // The entry fails again when it is applied.
         } finally {

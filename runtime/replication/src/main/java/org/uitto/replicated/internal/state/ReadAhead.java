@@ -10,40 +10,40 @@ import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.SpeculativeState;
 
-/** Applies the uncommitted entries of a log to a version of the state, and leaves the committed state unchanged. Used once. */
-final class Speculation<Event, State> {
+/** Reads entries that are not applied yet, without calling a handler. Used once. */
+final class ReadAhead<Event, State> {
     private final LogEventReader<Event, State> reader;
-    private final boolean onlyDecodes;
-    private State state;
+    private final boolean keepsEvents;
+    private final State state;
     private Lineage lineage;
     private PerTermEventSchemas schemas;
     private long timeMillis;
     private long index;
 
-    /** @param onlyDecodes whether the events are only deserialized, and kept by {@code reader} */
-    Speculation(
+    /** @param keepsEvents whether {@code reader} keeps the events until they are applied */
+    ReadAhead(
             LogEventReader<Event, State> reader,
             SpeculativeState<State> committed,
             PerTermEventSchemas schemas,
-            boolean onlyDecodes) {
+            boolean keepsEvents) {
         this.reader = reader;
         this.state = committed.state();
         this.lineage = committed.lineage();
         this.timeMillis = committed.timeMillis();
         this.schemas = schemas;
-        this.onlyDecodes = onlyDecodes;
+        this.keepsEvents = keepsEvents;
     }
 
     SpeculativeState<State> run(List<EntryBatch> batches) throws CodecException {
         for (EntryBatch batch : batches) {
             index = batch.firstIndex() - 1;
             schemas = schemas.at(batch.term());
-            batch.payloads().forEach(this::apply);
+            batch.payloads().forEach(this::read);
         }
         return new SpeculativeState<>(state, timeMillis, lineage);
     }
 
-    private void apply(EntryKind kind, byte[] array, int offset, int length) throws CodecException {
+    private void read(EntryKind kind, byte[] array, int offset, int length) throws CodecException {
         index++;
         switch (kind) {
             case EVENTS -> {
@@ -51,10 +51,10 @@ final class Speculation<Event, State> {
                 schemas = schemas.and(command.schemasAfterReply(reader.codec));
                 timeMillis = Math.max(timeMillis, command.timeMillis());
                 while (reader.hasNext()) {
-                    if (onlyDecodes) {
+                    if (keepsEvents) {
                         reader.decodeAhead(schemas, index);
                     } else {
-                        state = reader.after(state, reader.next(schemas, index));
+                        reader.next(schemas, index);
                     }
                 }
             }

@@ -60,10 +60,11 @@ public record EntityTypeKey<Command>(String name) implements EntityType<Command>
     @Override
     public int sliceOf(String entityId) {
         int hash = 31 * name.hashCode() + '|';
-        for (int i = 0; i < entityId.length(); i++) {
-            hash = 31 * hash + entityId.charAt(i);
+        // Multiplies by 31 to the power of the id's length, which lets it use the id's cached hash code.
+        for (int exponent = entityId.length(), factor = 31; exponent > 0; exponent >>= 1, factor *= factor) {
+            hash *= (exponent & 1) == 0 ? 1 : factor;
         }
-        return Math.abs(hash % SLICES);
+        return Math.abs((hash + entityId.hashCode()) % SLICES);
     }
 
     /** Returns the default persistence id of an entity: the name of the type, "|" and the entity id. */

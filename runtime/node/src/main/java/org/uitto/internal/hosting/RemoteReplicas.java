@@ -30,6 +30,10 @@ final class RemoteReplicas implements ReplicaLocator {
     private final GroupId group;
     private final KnownAddresses contacts;
     private final Map<String, ActorRef<ReplicaInput>> remote = new ConcurrentHashMap<>();
+
+    /** Saves parsing the address for each batch to a local replica. */
+    private final Map<String, String> exactPaths = new ConcurrentHashMap<>();
+
     private final Optional<Lookout> reachability;
     /**
      * The monotonic time of the oldest request without a reply; empty if any replica has replied since the
@@ -92,10 +96,12 @@ final class RemoteReplicas implements ReplicaLocator {
         if (known != null) {
             return known;
         }
-        ReplicaAddress address = ReplicaAddress.parse(contact).orElseThrow();
+        String path = exactPaths.computeIfAbsent(
+                contact,
+                added -> settings.members()
+                        .exactReplicaPath(group, ReplicaAddress.parse(added).orElseThrow()));
         // Without an incarnation number, this resolves to a nonexistent actor in the right actor system.
-        ActorRef<ReplicaInput> found =
-                environment.remoting().resolve(settings.members().exactReplicaPath(group, address));
+        ActorRef<ReplicaInput> found = environment.remoting().resolve(path);
         if (!isLocal(
                 found)) { // Local refs are not cached: they are bound to one actor instance, which may not have started
             // yet.

@@ -331,7 +331,8 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     public EntityTable apply(EntityTable entities, List<EntityEvent> logged) {
         EntityTable after = entities;
         eventCount += logged.size();
-        active.setDefersRows(eventCount > REPLAY_EVENTS);
+        // The disk store needs the rows for the size of its changes.
+        active.setDefersRows(eventCount > REPLAY_EVENTS && !entities.isOnDisk());
         try {
             for (EntityEvent event : logged) {
                 after = events.apply(after, event);

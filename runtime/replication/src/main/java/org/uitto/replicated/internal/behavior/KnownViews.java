@@ -29,6 +29,8 @@ final class KnownViews {
     private @Nullable KryoCodec kryo;
     private boolean hasInspectedEmptyState;
     private long eventsUntilSearch;
+    private @Nullable Object searchedState;
+    private @Nullable DeepCopy searchedCopy;
 
     /** @param lookup returns null in a unit test without an actor system */
     KnownViews(Supplier<@Nullable KryoCodec> lookup) {
@@ -93,6 +95,9 @@ final class KnownViews {
         }
         DeepCopy copy = new DeepCopy(state, type, isOwned ? Long.MAX_VALUE : MutableStateCopier.MAX_SAMPLE_SIZE);
         eventsUntilSearch = copy.size();
+        boolean isReusable = !isLarge && !isOwned && copy.size() <= MutableStateCopier.MAX_SAMPLE_SIZE;
+        searchedState = isReusable ? state : null;
+        searchedCopy = isReusable ? copy : null;
         boolean hasNew = false;
         for (ViewOfPart view : copy.viewsOfParts()) {
             hasNew |= all.add(view);
@@ -101,6 +106,15 @@ final class KnownViews {
             }
         }
         return hasNew;
+    }
+
+    /** Returns, once, the copy that the last search has made of {@code state}; null if there is none. A reply usually needs one next. */
+    @Nullable
+    DeepCopy takeCopyOf(Object state) {
+        DeepCopy copy = state == searchedState ? searchedCopy : null;
+        searchedState = null;
+        searchedCopy = null;
+        return copy;
     }
 
     private boolean isSampled(Object event) {

@@ -174,7 +174,8 @@ public final class MutableStateCopier {
     @SuppressWarnings("unchecked")
     <State> State copy(State state, DeclaredType type) {
         long maxSize = isChangedInPlace ? Long.MAX_VALUE : Math.max(limit, MAX_SAMPLE_SIZE);
-        DeepCopy copy = new DeepCopy(state, type, maxSize);
+        DeepCopy searched = views.takeCopyOf(state);
+        DeepCopy copy = searched == null ? new DeepCopy(state, type, maxSize) : searched;
         boolean isImmutable = copy.isComplete() && copy.value() == state;
         boolean isScanCostly = isImmutable && copy.hasScannedPersistent() && limit < Long.MAX_VALUE;
         lastImmutable = isImmutable ? state : null;

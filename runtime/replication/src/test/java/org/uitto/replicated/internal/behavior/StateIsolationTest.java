@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -252,6 +253,28 @@ class StateIsolationTest {
 
         assertEquals(3, given.size());
         kind.assertUnchanged(state);
+    }
+
+    @Test
+    void theCopyOfTheSearchForViewsServesOnlyTheNextCall() {
+        record Counted(List<String> one, List<String> other) {
+            static int instanceCount;
+
+            Counted {
+                instanceCount++;
+            }
+        }
+        Counted state = new Counted(new ArrayList<>(), new ArrayList<>());
+        DeclaredType type = DeclaredType.of(Counted.class);
+        MutableStateCopier copier = MutableStateCopier.exact(null);
+        copier.views.search(Scripted.class, state, type, "event", false, false);
+        Counted.instanceCount = 0;
+
+        copier.forCall(state, type, null).one().add("changed");
+
+        assertEquals(0, Counted.instanceCount);
+        assertEquals(List.of(), copier.forCall(state, type, null).one());
+        assertEquals(1, Counted.instanceCount);
     }
 
     @Test

@@ -16,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -58,8 +60,11 @@ public final class ListsBenchmark {
     record Article(int created, int author, String title, String tag) implements KryoSerializable {}
 
     private static final EntityTypeKey<RecordCommand<Article>> KEY = RecordBehavior.typeKey("Article");
-    private static final View<Article, String> BY_TIME =
-            View.of(KEY, "by-time", 1, (id, article) -> List.of(View.row(Key.of(article.created), article.title)));
+    private static final View<Article, String> BY_TIME = View.of(
+            KEY,
+            "by-time",
+            1,
+            (id, article) -> List.of(View.row(Key.of(article.created, article.author), article.title)));
     private static final View<Article, String> BY_AUTHOR = View.of(
             KEY,
             "by-author",
@@ -179,6 +184,10 @@ public final class ListsBenchmark {
                         articles -> page(feed(articles)),
                         List.of(titles + followed + newest)),
                 new Query(
+                        "That feed, filtered from the newest rows",
+                        ListsBenchmark::filteredFeed,
+                        List.of(titles + followed + newest)),
+                new Query(
                         "That feed with its count",
                         articles -> pageAndCount(feed(articles)),
                         List.of(titles + followed + newest, count + followed)),
@@ -199,6 +208,24 @@ public final class ListsBenchmark {
     private static ViewQuery<String> feed(Records<Article> articles) {
         return articles.query(BY_AUTHOR)
                 .prefixes(FOLLOWED.stream().map(author -> Key.of(author)).toList());
+    }
+
+    /** Does what a query planner does for this feed. Its cost grows with the share of the articles that it discards. */
+    private static List<?> filteredFeed(Records<Article> articles) {
+        Set<Integer> followed = new HashSet<>(FOLLOWED);
+        List<String> titles = new ArrayList<>();
+        ViewQuery<String> newest = articles.query(BY_TIME).descending();
+        Optional<String> cursor = Optional.empty();
+        do {
+            var page = join(newest.page(10 * PAGE_ROWS, cursor, TIMEOUT));
+            page.rows().stream()
+                    .filter(row -> followed.contains(
+                            ((Number) Objects.requireNonNull(row.key().parts().get(1))).intValue()))
+                    .limit(PAGE_ROWS - titles.size())
+                    .forEach(row -> titles.add(row.value()));
+            cursor = page.next();
+        } while (cursor.isPresent() && titles.size() < PAGE_ROWS);
+        return titles;
     }
 
     private static List<?> page(ViewQuery<String> query) {

@@ -38,7 +38,7 @@ final class ConfigurationPage {
               and is rejected unless the directory exists.
             - **Overrides in code** work as usual, for example `parseString(...).withFallback(ConfigFactory.load())`. Derived values are
               computed when the node starts.
-            - **Files** must be UTF-8, with or without a byte order mark. This also applies to included files.
+            - **Files** must be UTF-8, with or without a byte order mark, and have LF or CRLF line ends. This also applies to included files. Commands, `Raft.get` and the Spring Boot starter refuse a file with CR alone.
 
             The page is generated from the `reference.conf` files. To change it, edit their comments and run
             `mvn -pl samples -am test -Dtest=ConfigurationPageTest -Duitto.write-docs=true -Dsurefire.failIfNoSpecifiedTests=false`.

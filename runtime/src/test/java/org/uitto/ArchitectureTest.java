@@ -88,6 +88,9 @@ class ArchitectureTest {
     @ArchTest
     static final ArchTests PUBLIC_API = ArchTests.in(PublicApiRules.class);
 
+    @ArchTest
+    static final ArchTests CLASS_LOADING = ArchTests.in(ClassLoadingRules.class);
+
     /** From the bottom up. No layer depends on a later one. */
     private static final List<List<String>> LAYERS = List.of(
             List.of(

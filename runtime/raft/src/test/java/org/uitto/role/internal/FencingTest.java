@@ -10,6 +10,8 @@ import static org.uitto.role.internal.NodeFixture.storageOf;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.log.GroupIdentity;
 import org.uitto.log.LogMutation.StorageSaved;
@@ -56,17 +58,18 @@ class FencingTest {
     }
 
     /** Starts node a with an empty log and no identity. */
-    private static NodeFixture withoutData() {
-        NodeFixture node = new NodeFixture(A, B, C);
+    private static NodeFixture withoutData(NodeId... voters) {
+        NodeFixture node = new NodeFixture(voters);
         node.journal.stored(
                 LogStore.persistenceId(GROUP, A, 1),
                 List.of(new LogMutations(List.of(new StorageSaved(StorageRecord.initial(storageOf(A)))))));
         return node.start().recovered();
     }
 
-    @Test
-    void aFencedNodeWithoutDataCanJoinTheRecoveredGroup() {
-        try (NodeFixture node = withoutData()) {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFencedNodeWithoutDataCanJoinTheRecoveredGroup(boolean isMember) {
+        try (NodeFixture node = isMember ? withoutData(A, B, C) : withoutData(B, C)) {
             node.receive(heartbeat(B, 2), GroupIdentity.fencing(storageOf(A)));
             node.receive(heartbeat(B, 3), THEIRS);
 

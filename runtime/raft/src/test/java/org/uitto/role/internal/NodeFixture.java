@@ -83,6 +83,7 @@ final class NodeFixture implements AutoCloseable {
     private final List<NodeId> voters;
     private final AtomicLong nowNanos = new AtomicLong();
     private Duration quiesceAfter = Duration.ZERO;
+    private Duration discoveryTime = Duration.ZERO;
     private boolean inheritsState;
     private ActorRef<RaftInput> node;
 
@@ -109,6 +110,12 @@ final class NodeFixture implements AutoCloseable {
     /** Becomes quiescent after so long. */
     NodeFixture quiescingAfter(Duration duration) {
         quiesceAfter = duration;
+        return this;
+    }
+
+    /** Looks for an existing group for so long before a bootstrap. */
+    NodeFixture discoveringFor(Duration duration) {
+        discoveryTime = duration;
         return this;
     }
 
@@ -151,6 +158,11 @@ final class NodeFixture implements AutoCloseable {
                         quiescenceNotices
                                 .getRef()
                                 .tell(new QuiescenceNotice(Optional.of(quiescent), List.copyOf(followers)));
+                    }
+
+                    @Override
+                    public Duration discoveryTime() {
+                        return discoveryTime;
                     }
 
                     @Override

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.backup.BackupChain;
@@ -26,7 +25,6 @@ import org.uitto.entity.internal.split.SliceReconciler;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.platform.Platform;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicaStatus;
@@ -177,10 +175,6 @@ final class NotebookCluster extends SimulatedCluster {
                 .filter(node -> !node.equals(leader()))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    <T> T join(CompletionStage<T> stage) {
-        return Platform.of(system().system()).join(stage);
     }
 
     /** Sends the commands without waiting in between, and returns the replies. */

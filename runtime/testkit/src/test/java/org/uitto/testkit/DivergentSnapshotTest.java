@@ -16,7 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -37,7 +36,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
 
     @Override
     void start(NodeId node) {
-        cluster.start(node, () -> new InterceptedBehavior<>(new ReplicatedRegisters(), states.on(node)));
+        startCorruptible(node, states);
     }
 
     @BeforeEach
@@ -78,7 +77,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
         for (long millis = 0; millis < time.toMillis(); millis += 50) {
             world.runFor(Duration.ofMillis(50));
             var read = new ReplicaInput.LocalCommands(List.of(new ReplicatedRegisters.Execute(GET, reader().narrow())));
-            cluster.tellReplica(divergent, new ReplicaInput.ReadBatch(reader().narrow(), 1, 1, 1, read, true));
+            cluster.tellReplica(divergent, new ReplicaInput.ReadBatch(reader().narrow(), 1, 1, 1, read, true, false));
         }
     }
 

@@ -16,8 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.machine.InterceptedBehavior;
-import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.support.StateCorruptor;
 
 /** A replica whose state has diverged is detected within seconds, and gets the state of the majority. */
@@ -33,7 +31,7 @@ class DivergentStateTest extends ScriptedGroup {
 
     @Override
     void start(NodeId node) {
-        cluster.start(node, () -> new InterceptedBehavior<>(new ReplicatedRegisters(), states.on(node)));
+        startCorruptible(node, states);
     }
 
     private boolean replicasAgree() {

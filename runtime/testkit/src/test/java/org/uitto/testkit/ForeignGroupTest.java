@@ -26,7 +26,7 @@ class ForeignGroupTest extends MovingGroup {
         kill(spares());
         wipe(ALL);
         world.runFor(Duration.ofSeconds(1));
-        cluster.abandonGroup();
+        abandonGroup();
         ALL.forEach(this::start);
         cluster.startClient(new NodeId("later-client"), proxy::set);
         await("a leader of the new group", this::hasLeader);

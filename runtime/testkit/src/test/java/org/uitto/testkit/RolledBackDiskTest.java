@@ -64,7 +64,7 @@ class RolledBackDiskTest extends ScriptedGroup {
             former.put(node, world.disks().of(node).copy());
             world.disks().of(node).wipe();
         }
-        cluster.abandonGroup();
+        abandonGroup();
         ALL.forEach(this::start);
         cluster.startClient(new NodeId("later-client"), proxy::set); // The first one refuses an unrelated group.
         await("a leader of the new group", this::hasLeader);

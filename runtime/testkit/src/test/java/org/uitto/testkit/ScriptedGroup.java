@@ -27,12 +27,14 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.internal.LogView;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
+import org.uitto.testkit.internal.support.StateCorruptor;
 
 /**
  * Base class for scripted scenarios on a simulated group with one client and, by default, three nodes. The invariants
@@ -207,5 +209,20 @@ abstract class ScriptedGroup {
         world.node(leader).kill();
         await("a leader with the help of " + node, this::hasLeader);
         done(new RegisterModel.Put("after", "failover"));
+    }
+
+    /** Abandons the group, so that a new one with the same name and nodes can be bootstrapped. The nodes must be down, with empty disks. */
+    final void abandonGroup() {
+        cluster.check(SingleGroupCluster.GROUP, members());
+    }
+
+    /** Starts {@code node} with a replica whose state {@code states} can corrupt. */
+    final void startCorruptible(NodeId node, StateCorruptor states) {
+        cluster.start(node, () -> new InterceptedBehavior<>(new ReplicatedRegisters(), corruption(node, states)));
+    }
+
+    private static <C, E, S> InterceptedBehavior.EventInterceptor<C, E, S> corruption(
+            NodeId node, StateCorruptor states) {
+        return (state, event, handler) -> states.applyOrSkip(node, state, handler.apply(state, event));
     }
 }

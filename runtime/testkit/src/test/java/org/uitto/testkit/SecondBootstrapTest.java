@@ -63,7 +63,7 @@ class SecondBootstrapTest extends MovingGroup {
         startAndChange(TO_N3_N4_N5.removing(N3));
         wipe(ALL);
         kill(spares());
-        cluster.abandonGroup();
+        abandonGroup();
         cluster.startWithForeignData(N4, ReplicatedRegisters::new, halt -> fail(halt));
         world.runFor(Duration.ofSeconds(1));
         ALL.forEach(this::start);

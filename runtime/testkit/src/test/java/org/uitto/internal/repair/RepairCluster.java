@@ -34,7 +34,6 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.store.SnapshotBytes;
-import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
@@ -177,10 +176,6 @@ final class RepairCluster extends SimulatedCluster {
 
     Operations operator() {
         return startOperator(up()).raft().operations();
-    }
-
-    <T> T join(CompletionStage<T> stage) {
-        return Platform.of(system().system()).join(stage);
     }
 
     Optional<NodesStatus> status() {

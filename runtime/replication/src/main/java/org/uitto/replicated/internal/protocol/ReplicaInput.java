@@ -127,16 +127,6 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
          */
         public static final long BY_LEASE = Long.MAX_VALUE;
 
-        public ReadBatch(
-                ActorRef<ProxyInput> proxy,
-                long attempt,
-                long firstNumber,
-                long minIndex,
-                CommandPayload payload,
-                boolean acceptsChunks) {
-            this(proxy, attempt, firstNumber, minIndex, payload, acceptsChunks, false);
-        }
-
         public ReadBatch withMinIndex(long newMinIndex) {
             return new ReadBatch(proxy, attempt, firstNumber, newMinIndex, payload, acceptsChunks, wasRefused);
         }

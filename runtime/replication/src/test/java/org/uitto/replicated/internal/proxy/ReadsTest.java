@@ -250,7 +250,7 @@ class ReadsTest {
     }
 
     private static ReadBatch reads(ReplicaHarness replica, long minIndex, Words.Command command) {
-        return new ReadBatch(replica.proxy.getRef(), 1, 1, minIndex, new LocalCommands(List.of(command)), false);
+        return new ReadBatch(replica.proxy.getRef(), 1, 1, minIndex, new LocalCommands(List.of(command)), false, false);
     }
 
     private static Object replyOf(ReplicaHarness replica) {

@@ -115,7 +115,7 @@ class StateRepairTest {
 
     private ProxyInput.CommandResult read() {
         LocalCommands recall = new LocalCommands(List.of(harness.recall()));
-        harness.replica.tell(new ReadBatch(harness.proxy.getRef(), 1, 1, 0, recall, false));
+        harness.replica.tell(new ReadBatch(harness.proxy.getRef(), 1, 1, 0, recall, false, false));
         return harness.proxy
                 .expectMessageClass(ReadResults.class, TIMEOUT)
                 .results()

@@ -252,11 +252,11 @@ class ReplicatedSerializationTest {
                 Arguments.of(new GetReadIndex(ref(), 7), 157, REF + "07"),
                 Arguments.of(new ReadIndexReply(7, 300), 158, "07ac02"),
                 Arguments.of(
-                        new ReadBatch(ref(), 7, 9, 300, new SerializedCommands(2, bytes), false),
+                        new ReadBatch(ref(), 7, 9, 300, new SerializedCommands(2, bytes), false, false),
                         159,
                         REF + "07" + "09" + "ac02" + "02" + "03" + "010203"),
                 Arguments.of( // Version 0.1 reads this as a batch without the flag.
-                        new ReadBatch(ref(), 7, 9, 300, new SerializedCommands(2, bytes), true),
+                        new ReadBatch(ref(), 7, 9, 300, new SerializedCommands(2, bytes), true, false),
                         159,
                         REF + "8700" + "09" + "ac02" + "02" + "03" + "010203"),
                 Arguments.of(

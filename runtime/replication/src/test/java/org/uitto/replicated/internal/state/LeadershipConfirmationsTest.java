@@ -15,8 +15,8 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 @SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class LeadershipConfirmationsTest {
     private final LeadershipConfirmations confirmations = new LeadershipConfirmations();
-    private final ReadBatch reads =
-            new ReadBatch(Rehearsal.asker(), 1, 1, ReadBatch.BY_LEASE, new LocalCommands(List.of("read")), false);
+    private final ReadBatch reads = new ReadBatch(
+            Rehearsal.asker(), 1, 1, ReadBatch.BY_LEASE, new LocalCommands(List.of("read")), false, false);
     private final GetReadIndex request = new GetReadIndex(Rehearsal.asker(), 7);
     private final List<Object> served = new ArrayList<>();
 

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
@@ -19,7 +18,6 @@ import org.uitto.entity.SimulatedEntityType;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.platform.Platform;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.Coverage;
 import org.uitto.testkit.SimulatedSystem;
@@ -156,9 +154,5 @@ public class EntityTypesCluster extends SimulatedCluster {
                 .flatMap(type -> join(type.layout(REPLY_TIMEOUT)).groups(type.typeKey()).stream())
                 .map(EntityGroup::name)
                 .toList();
-    }
-
-    private <T> T join(CompletionStage<T> stage) {
-        return Platform.of(system().system()).join(stage);
     }
 }

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.uitto.Operations;
 import org.uitto.log.NodeId;
-import org.uitto.platform.Platform;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
@@ -25,12 +24,12 @@ public record PendingWork(SimulatedCluster cluster, Operations operations) {
             int committedBefore = committedCount();
 
             for (String group : groups.get()) {
-                MessageStatus messages = join(operations.messages().status(group, REPLY_TIMEOUT));
+                MessageStatus messages = cluster.join(operations.messages().status(group, REPLY_TIMEOUT));
                 if (messages.parkedCount() > 0) {
                     throw new DetectedBug(
                             DetectedBug.Kind.OTHER,
                             "A message is parked: "
-                                    + join(operations.messages().list(group, 1, REPLY_TIMEOUT))
+                                    + cluster.join(operations.messages().list(group, 1, REPLY_TIMEOUT))
                                             .problems());
                 } else if (messages.outboxCount() + messages.inboxCount() > 0) {
                     return Optional.of(group + " has " + messages);
@@ -52,7 +51,7 @@ public record PendingWork(SimulatedCluster cluster, Operations operations) {
         List<CompletionStage<ReplicaStatus>> asked = members.stream()
                 .map(node -> operations.status(group, SimulatedCluster.addressOf(node), REPLY_TIMEOUT))
                 .toList();
-        List<ReplicaStatus> replicas = asked.stream().map(this::join).toList();
+        List<ReplicaStatus> replicas = asked.stream().map(cluster::join).toList();
         if (replicas.stream().map(ReplicaStatus::appliedIndex).distinct().count() > 1) {
             return false;
         }
@@ -74,9 +73,5 @@ public record PendingWork(SimulatedCluster cluster, Operations operations) {
         return cluster.checkedGroups().values().stream()
                 .mapToInt(RaftInvariants::committedCount)
                 .sum();
-    }
-
-    private <T> T join(CompletionStage<T> stage) {
-        return Platform.of(cluster.system().system()).join(stage);
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -19,6 +20,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.node.Contact;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.Coverage;
@@ -101,6 +103,11 @@ public class SimulatedCluster {
 
     public final ClusterSettings settings() {
         return settings;
+    }
+
+    /** Runs the world until {@code stage} is complete, and returns its result. */
+    public <T> T join(CompletionStage<T> stage) {
+        return Platform.of(system.system()).join(stage);
     }
 
     /** Starts a process on {@code machine}, which must be down, and runs {@code main} as its first step. */

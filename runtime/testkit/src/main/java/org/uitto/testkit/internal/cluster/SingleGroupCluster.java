@@ -74,11 +74,6 @@ public final class SingleGroupCluster extends SimulatedCluster {
         return Objects.requireNonNull(checkedGroups().get(GROUP));
     }
 
-    /** Abandons the group, so that a new one with the same name and nodes can be bootstrapped. The nodes must be down, with empty disks. */
-    public void abandonGroup() {
-        check(GROUP, members);
-    }
-
     /** Starts the node, which must be down, with a replica of {@code behavior}. */
     public void start(NodeId id, Supplier<? extends ReplicatedBehavior<?, ?, ?>> behavior) {
         foreign.remove(id);

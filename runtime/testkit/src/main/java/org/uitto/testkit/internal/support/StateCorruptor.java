@@ -4,7 +4,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.machine.InterceptedBehavior;
 
 /**
  * Injects state divergence: a chosen replica skips one event, as after a memory error. The log shows no trace of it.
@@ -30,10 +29,5 @@ public final class StateCorruptor {
             return before;
         }
         return after;
-    }
-
-    /** Returns the hook that applies the corruption to the replica of {@code node}. */
-    public <Command, Event, State> InterceptedBehavior.EventInterceptor<Command, Event, State> on(NodeId node) {
-        return (state, event, handler) -> applyOrSkip(node, state, handler.apply(state, event));
     }
 }

@@ -196,7 +196,8 @@ final class PeerCluster extends SimulatedCluster {
         }
     }
 
-    <T> T join(CompletionStage<T> stage) {
+    @Override
+    public <T> T join(CompletionStage<T> stage) {
         CompletableFuture<T> result = CompletionStageConverter.direct(stage).toCompletableFuture();
         assertTrue(world().runUntil(result::isDone, LIMIT), "No reply");
         return result.join();

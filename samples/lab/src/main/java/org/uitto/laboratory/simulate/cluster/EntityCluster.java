@@ -56,7 +56,6 @@ public final class EntityCluster extends SimulatedCluster {
     private final LogHistories histories;
     private final FaultInjector faults;
     private final Coverage coverage = new Coverage();
-    private final Platform platform;
     private final Duration epoch;
     private final Map<NodeId, EntityProcess> processes = new HashMap<>();
     private boolean checksLogs = true;
@@ -86,8 +85,7 @@ public final class EntityCluster extends SimulatedCluster {
         this.hasAllEvents = setup.keepsEvents();
         this.invariants = new SplitInvariants(this);
         this.histories = new LogHistories(this);
-        this.platform = Platform.of(system().system());
-        this.epoch = Duration.ofMillis(platform.currentTimeMillis());
+        this.epoch = Duration.ofMillis(nowMillis());
         this.faults = new FaultInjector(
                 this,
                 this::restartAfterFault,
@@ -183,7 +181,7 @@ public final class EntityCluster extends SimulatedCluster {
 
     /** Returns the correct time of day. */
     public long nowMillis() {
-        return platform.currentTimeMillis();
+        return Platform.of(system().system()).currentTimeMillis();
     }
 
     /** Ends the checks that assume one log for each group, before an operator replaces logs. Applies to the nodes that start from now on. */
@@ -267,11 +265,6 @@ public final class EntityCluster extends SimulatedCluster {
         long endNanos = world().nowNanos() + Duration.ofSeconds(10).toNanos();
         dropIf((from, message) ->
                 message instanceof ReplicaInput.GetEvents && world().nowNanos() < endNanos && nodes().contains(from));
-    }
-
-    /** Runs the world until {@code stage} is complete, and returns its result. */
-    public <T> T join(CompletionStage<T> stage) {
-        return platform.join(stage);
     }
 
     /** Runs the world until {@code condition} holds, and fails the run if it does not in time. */

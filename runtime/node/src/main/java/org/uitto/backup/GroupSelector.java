@@ -156,15 +156,23 @@ final class GroupSelector {
                                 holders));
     }
 
-    /** Returns whether the layout of its entity type confirms that {@code group} is not needed, as after a cancelled split. */
+    private static boolean isAbsentEverywhere(Census census, GroupId group) {
+        return census.nodes().keySet().stream()
+                .allMatch(address -> census.copyOf(address, group).presence() == Presence.ABSENT);
+    }
+
+    /**
+     * Returns whether the layout of its entity type confirms that {@code group} is not needed, as after a cancelled split. A type that was restored from
+     * before its first use has an empty layout, so all nodes must confirm it instead.
+     */
     private boolean ownsNoSlices(Census census, GroupId group) {
         try {
             return SliceOwners.typeOf(group.value())
                     .filter(type ->
                             census.leaderOf(SliceOwners.firstGroupOf(group)).isPresent())
-                    .filter(type -> platform.join(cluster.layoutOf(type))
-                            .withoutSlices()
-                            .contains(group.value()))
+                    .map(type -> platform.join(cluster.layoutOf(type)))
+                    .filter(layout -> layout.withoutSlices().contains(group.value())
+                            || (layout.groups().isEmpty() && isAbsentEverywhere(census, group)))
                     .isPresent();
         } catch (CompletionException layoutUnavailable) {
             return false;

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.ReplicaScheduler;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.internal.actor.EntityActor;
@@ -159,16 +160,14 @@ final class Activations<Command> {
 
     /** Runs {@code task} on the replica's thread after {@code delay}, if this leadership lasts. */
     Cancellable after(Duration delay, Runnable task) {
-        return context.system()
-                .scheduler()
-                .scheduleOnce(
-                        delay,
-                        () -> mailboxes.execute(() -> {
-                            if (!hasEnded) {
-                                task.run();
-                            }
-                        }),
-                        context.system().executionContext());
+        return ReplicaScheduler.scheduleOnce(
+                context.system(),
+                delay,
+                () -> mailboxes.execute(() -> {
+                    if (!hasEnded) {
+                        task.run();
+                    }
+                }));
     }
 
     private void deliver(EntityActor<?> actor, Object message) {

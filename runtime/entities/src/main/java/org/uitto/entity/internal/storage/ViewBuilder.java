@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.ReplicaScheduler;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.HeapMonitor;
@@ -130,6 +131,6 @@ final class ViewBuilder {
 
     /** Runs a task on the replica's thread after a delay. */
     void after(Duration delay, Runnable task) {
-        system.scheduler().scheduleOnce(delay, () -> setup.replica().execute(task), system.executionContext());
+        ReplicaScheduler.scheduleOnce(system, delay, () -> setup.replica().execute(task));
     }
 }

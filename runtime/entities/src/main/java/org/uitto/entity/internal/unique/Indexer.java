@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.ReplicaScheduler;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityPage;
@@ -285,11 +286,8 @@ final class Indexer {
     void retry(String reason) {
         warn("Indexing is delayed: " + reason);
         ActorSystem<?> system = declarations.context.system();
-        system.scheduler()
-                .scheduleOnce(
-                        RETRY_DELAY,
-                        () -> mailboxes.execute(() -> submit(List.of(), this::start)),
-                        system.executionContext());
+        ReplicaScheduler.scheduleOnce(
+                system, RETRY_DELAY, () -> mailboxes.execute(() -> submit(List.of(), this::start)));
     }
 
     private void warn(String text) {

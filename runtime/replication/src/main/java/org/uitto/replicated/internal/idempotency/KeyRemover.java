@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.ReplicaScheduler;
 import org.uitto.replicated.internal.idempotency.KeyRows.Outcome;
 import org.uitto.replicated.internal.idempotency.KeyRows.Schedule;
 import org.uitto.replicated.internal.machine.Mailboxes;
@@ -173,9 +174,6 @@ final class KeyRemover {
     }
 
     private void after(Duration delay, Runnable task) {
-        context.system()
-                .scheduler()
-                .scheduleOnce(
-                        delay, () -> mailboxes.execute(task), context.system().executionContext());
+        ReplicaScheduler.scheduleOnce(context.system(), delay, () -> mailboxes.execute(task));
     }
 }

@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.messaging;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.uitto.concurrent.internal.ReplicaScheduler;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Mailboxes;
@@ -71,9 +72,7 @@ final class MessagingContext {
     }
 
     void after(Duration delay, Runnable task) {
-        machine.system()
-                .scheduler()
-                .scheduleOnce(delay, () -> execute(task), machine.system().executionContext());
+        ReplicaScheduler.scheduleOnce(machine.system(), delay, () -> execute(task));
     }
 
     void end() {

@@ -24,6 +24,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.ReplicaScheduler;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.text.internal.Durations;
 import scala.runtime.BoxedUnit;
@@ -181,7 +182,7 @@ public final class CommandRouter {
         routes = next; // Set last, so that a sender that sees it cannot overtake buffered messages.
         if (!refused.isEmpty()) {
             ActorRef<Object> proxy = requireNonNull(refused.element().refusedBy());
-            system.scheduler().scheduleOnce(REFRESH_RETRY_DELAY, () -> retryRefused(proxy), system.executionContext());
+            ReplicaScheduler.scheduleOnce(system, REFRESH_RETRY_DELAY, () -> retryRefused(proxy));
         }
     }
 

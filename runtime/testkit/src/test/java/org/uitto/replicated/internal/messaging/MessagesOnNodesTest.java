@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.RecipientRef;
@@ -86,13 +87,15 @@ class MessagesOnNodesTest {
     private static Path folder = Path.of("");
 
     private final LoopbackCluster cluster = new LoopbackCluster(
-            Peer.REGISTRATIONS.withFallback(ConfigFactory.parseString(
-                    "uitto { messages.max-attempts = 1, metrics.interval = 100 ms, log.journal = pekko.persistence.journal.inmem }\n"
+            Peer.REGISTRATIONS.withFallback(
+                    ConfigFactory.parseString("uitto { messages.max-attempts = 1, metrics.interval = 100 ms }\n"
                             + "uitto.log.snapshot-store = uitto.snapshot-store\nuitto.snapshot-store.directory = "
                             + ConfigUtil.quoteString(
                                     folder.resolve(UUID.randomUUID().toString()).toString()))),
             "a");
-    private final ActorSystem<Void> system = cluster.startNode("a");
+    private final ActorSystem<Void> system = cluster.startNode(
+            "a",
+            "pekko.actor.default-dispatcher { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 4 }");
     private final Raft raft = Raft.get(system);
     private final ClusterSharding sharding = ClusterSharding.get(system);
     private final EntityRef<Peer.Command> entity = sharding.entityRefFor(Peer.keyOf("A"), "x");
@@ -144,6 +147,31 @@ class MessagesOnNodesTest {
                             .count());
             assertEquals(1, registry.get("uitto.messages.parked").gauge().value());
         });
+    }
+
+    /** The first message to a group waits for a timer. */
+    @Test
+    void aBlockedDefaultDispatcherDoesNotStopMessages() {
+        join(entity.ask(Peer.Get::new, TIMEOUT));
+        int threadCount = system.settings()
+                .config()
+                .getInt("pekko.actor.default-dispatcher.thread-pool-executor.fixed-pool-size");
+        Semaphore done = new Semaphore(0);
+        try {
+            for (int i = 0; i < threadCount; i++) {
+                system.executionContext().execute(done::acquireUninterruptibly);
+            }
+            waitAtMost(TIMEOUT).until(() -> done.getQueueLength() == threadCount);
+
+            send("abc");
+
+            waitAtMost(TIMEOUT)
+                    .untilAsserted(() -> assertEquals(
+                            List.of("abc"),
+                            join(entity.ask(Peer.Get::new, TIMEOUT)).texts("received", "A/x")));
+        } finally {
+            done.release(threadCount);
+        }
     }
 
     @Test

@@ -75,6 +75,7 @@ public final class ConnectionMailbox implements MailboxType, ProducesMessageQueu
                 SameThreadChannelRegistration direct =
                         new SameThreadChannelRegistration(indirect, loop.get(), () -> channelOf(receiver));
                 registration = direct;
+                loop.get().expectPolls(1); // The present poll has only registered this connection.
                 super.enqueue(receiver, envelope.copy(direct, envelope.sender()));
             } else if (!message.equals(TcpMessage.resumeReading()) || !tryResumeDirectly()) {
                 trackReadState(message);

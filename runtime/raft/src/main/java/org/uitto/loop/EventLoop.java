@@ -60,6 +60,9 @@ final class EventLoop {
 
     private final AtomicLong round = new AtomicLong();
 
+    /** An estimate of the polls that only change a registration; see {@link #expectPolls}. */
+    private final AtomicLong extraPollCount = new AtomicLong();
+
     private int users;
     private long leaveCount;
     private volatile Thread loopThread = NO_THREAD;
@@ -139,6 +142,16 @@ final class EventLoop {
     }
 
     /**
+     * Lets a busy loop run further polls without a turn in between. Pekko queues each change of a registration as a poll before its
+     * next {@code select}, so a turn for each would keep all sockets waiting. Thread-safe.
+     */
+    void expectPolls(int count) {
+        if (isPollingItself) {
+            extraPollCount.addAndGet(count);
+        }
+    }
+
+    /**
      * Makes the loop run polls itself until {@code selector} is closed. Polls must block on this selector or not at
      * all.
      */
@@ -165,7 +178,7 @@ final class EventLoop {
         return step.get();
     }
 
-    /** Returns the number of polls so far. */
+    /** Returns the number of turns so far. */
     long round() {
         return round.get();
     }
@@ -205,6 +218,7 @@ final class EventLoop {
             if (loopThread == current) {
                 round.incrementAndGet();
                 pollOrPark(current, meter);
+                runExtraPolls(current, meter);
             }
         }
         wake(); // The last task may have changed the selector after the next thread began to wait.
@@ -263,6 +277,21 @@ final class EventLoop {
     /** Returns once {@link #abandon} has replaced this thread. */
     private synchronized void awaitSuccessor() {
         // The lock is all that is needed.
+    }
+
+    /** These polls never wait, because tasks are queued. Without tasks, the next turn reaches its poll at once. */
+    private void runExtraPolls(Thread current, ThreadLoad.Meter meter) {
+        if (extraPollCount.get() == 0) {
+            return;
+        }
+        long endNanos = System.nanoTime() + STAGE_NANOS;
+        do {
+            extraPollCount.decrementAndGet();
+            if (!hasTasks()) {
+                return;
+            }
+            pollOrPark(current, meter);
+        } while (extraPollCount.get() > 0 && System.nanoTime() - endNanos < 0);
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // Yielding affects only speed.

@@ -62,7 +62,11 @@ final class OffloadPolicy {
     /** Returns the policy that the configuration of an actor system selects. */
     static OffloadPolicy of(Config config, int cores) {
         if (config.getString(MAX_CORES).equals("auto")) {
-            return automatic(cores);
+            OffloadPolicy policy = automatic(cores);
+            // With a coarse timer, a blocked handler could cause an election before the stall is noticed.
+            boolean isTimerCoarse =
+                    config.getDuration("pekko.scheduler.tick-duration").compareTo(LoadMonitor.INTERVAL) > 0;
+            return isTimerCoarse ? new OffloadPolicy(Level.HANDLERS, policy.max) : policy;
         }
         boolean isDefaultOnLoop =
                 config.getString("pekko.actor.default-dispatcher.executor").equals(EventLoopExecutor.class.getName());

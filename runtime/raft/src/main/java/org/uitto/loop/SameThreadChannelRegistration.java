@@ -40,6 +40,7 @@ final class SameThreadChannelRegistration implements ChannelRegistration {
     public void enableInterest(int operations) {
         if (!tryEnableDirectly(operations)) {
             indirect.enableInterest(operations);
+            loop.expectPolls(1);
         }
     }
 
@@ -48,12 +49,14 @@ final class SameThreadChannelRegistration implements ChannelRegistration {
         if (!tryChange(interest -> interest & ~operations)) {
             hasDisabledIndirectly = true;
             indirect.disableInterest(operations);
+            loop.expectPolls(1);
         }
     }
 
     @Override
     public void cancelAndClose(Function0<BoxedUnit> andThen) {
         indirect.cancelAndClose(andThen);
+        loop.expectPolls(2); // The callback is a poll of its own.
     }
 
     /** Enables the operations and returns true if called on the event loop; otherwise returns false. */

@@ -27,9 +27,18 @@ class OffloadPolicyTest {
     }
 
     private static OffloadPolicy configured(String maxCores, int cores, String executor) {
+        return configured(maxCores, cores, executor, "20 ms");
+    }
+
+    private static OffloadPolicy configured(String maxCores, int cores, String executor, String tick) {
         return OffloadPolicy.of(
                 ConfigFactory.parseMap(Map.of(
-                        "uitto.event-loop.max-cores", maxCores, "pekko.actor.default-dispatcher.executor", executor)),
+                        "uitto.event-loop.max-cores",
+                        maxCores,
+                        "pekko.actor.default-dispatcher.executor",
+                        executor,
+                        "pekko.scheduler.tick-duration",
+                        tick)),
                 cores);
     }
 
@@ -66,6 +75,15 @@ class OffloadPolicyTest {
         policy.onStall();
         assertTrue(policy.isOffloaded(Stage.HANDLERS));
         assertEquals(idle, after(CALM_WINDOWS, Load.ZERO));
+    }
+
+    @Test
+    void handlersStayOnTheirPoolIfTheTimerIsTooCoarseToNoticeAStall() {
+        policy = configured("auto", 8, "default-executor", "100 ms");
+
+        assertEquals(Level.HANDLERS, policy.level());
+        assertEquals(Level.ALL, after(1, SATURATED));
+        assertEquals(Level.HANDLERS, after(100, Load.ZERO));
     }
 
     @Test

@@ -71,9 +71,9 @@ final class CommandProposer<Command, Event, State> {
     private final LocalCopies copies;
     private final ReadOnlyResult.ReplySerializer replySerializer = this::serializeReadOnlyReply;
 
-    /** The entries that the commands of the current batch propose. */
     private final ProposalThrottle throttle;
 
+    /** The entries that are not yet passed to Raft. */
     private Payloads.Builder proposals = new Payloads.Builder();
 
     CommandProposer(

@@ -21,7 +21,6 @@ import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
-import org.uitto.replicated.internal.copy.Immutability;
 
 /** Calls the functions of an entity type's views. One that fails yields a {@link Kind#FAILURE} row, and never an exception. Thread-safe. */
 public final class ViewFunctions {
@@ -112,7 +111,7 @@ public final class ViewFunctions {
             var runner = HandlerRunner.ofEntity(behaviors.apply(entityId));
             RestingValue state = stored.call();
             Object first = runner.fromSnapshot(codec.wake(state));
-            boolean isShared = views.size() == 1 || first == null || Immutability.isImmutable(first);
+            boolean isShared = views.size() == 1 || HandlerRunner.isImmutable(first);
             copies.add(first);
             while (copies.size() < views.size()) {
                 copies.add(isShared ? first : runner.fromSnapshot(codec.wake(state)));

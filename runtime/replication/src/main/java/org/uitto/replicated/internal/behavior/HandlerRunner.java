@@ -19,6 +19,7 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.codec.SerializedEvent;
 import org.uitto.replicated.internal.copy.ChangeDetector;
+import org.uitto.replicated.internal.copy.Immutability;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.Send;
@@ -339,6 +340,11 @@ public final class HandlerRunner<Command, Event, State> {
     /** Calls a pure function with a state, which it cannot change. */
     public Object compute(State state, Function<State, Object> function) {
         return isolation.compute(state, function);
+    }
+
+    /** Returns true if no function can change {@code state}, so that several may share it. */
+    public static boolean isImmutable(@Nullable Object state) {
+        return state == null || Immutability.isImmutable(state);
     }
 
     /** Returns whether its event handler is running. */

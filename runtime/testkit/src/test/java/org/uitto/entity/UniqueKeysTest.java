@@ -302,6 +302,38 @@ class UniqueKeysTest {
         assertEquals(List.of("id-7", ""), List.of(ownerOf("x7"), ownerOf("X7")));
     }
 
+    @Test
+    void aChangedFunctionAdmitsNoDuplicateOfTheLastEntityInThePass() {
+        start(false, LAST);
+        create(1_000, i -> "x" + i);
+        write(cluster.list(1_000).get(999), "RARE");
+        declare(lastLine(1, line -> line.toLowerCase(Locale.ROOT)));
+
+        cluster.nodes().forEach(cluster::restart);
+
+        assertDuplicate(send("new", "rare"));
+    }
+
+    @Test
+    void duplicatesFromBeforeTheFirstDeclaringLeaderAreReported() {
+        start(false);
+        write("a", "x");
+        declare(LAST);
+        NodeId old = cluster.leader();
+        cluster.nodes().stream().filter(node -> !node.equals(old)).forEach(node -> {
+            cluster.restart(node);
+            cluster.settle();
+        });
+        assertFails(UniqueUnavailable.class, "has no index", lookup(LAST, "x"));
+        write("b", "x");
+
+        cluster.restart(old);
+        cluster.settle();
+
+        assertEquals(List.of("a", "b"), conflicts());
+        assertTrue(status().text().contains("duplicate key (2)"), status()::text);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void keysFollowRepairsAndRebuilds(boolean isOnDisk) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.RequiresAllFields;
 
 /**
  * The commands of a {@link RecordBehavior}. {@link Records} sends them; use them directly only with a test kit.
@@ -12,7 +13,7 @@ import org.uitto.kryo.KryoSerializable;
  */
 public sealed interface RecordCommand<T> extends KryoSerializable {
     /** Stores a value unless the id has one, and replies whether it did. */
-    record Create<T>(T value, ActorRef<Boolean> replyTo) implements RecordCommand<T> {}
+    record Create<T>(T value, ActorRef<Boolean> replyTo) implements RecordCommand<T>, RequiresAllFields {}
 
     /** Reads the value. */
     record Get<T>(ActorRef<Current<T>> replyTo) implements RecordCommand<T> {}
@@ -24,7 +25,7 @@ public sealed interface RecordCommand<T> extends KryoSerializable {
      * @param received the caller's copy of that version, which must be complete; empty to omit this check
      */
     record Replace<T>(String version, Optional<T> received, T value, ActorRef<Reply<T>> replyTo)
-            implements RecordCommand<T> {}
+            implements RecordCommand<T>, RequiresAllFields {}
 
     /** Deletes the value, and replies whether there was one. */
     record Delete<T>(ActorRef<Boolean> replyTo) implements RecordCommand<T> {}

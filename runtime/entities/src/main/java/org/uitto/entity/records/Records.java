@@ -35,7 +35,7 @@ import org.uitto.replicated.ReplicationException;
  * Thread-safe. Share one instance and its copies: they queue the updates of a record, which would otherwise conflict.
  *
  * <p>A call fails with a {@link ReplicationException}, which is {@link ReplicationException.UnknownOutcome} after its timeout. An id has 1 to 1,000
- * characters; any other causes an {@link InvalidArgumentException}.
+ * characters; any other causes an {@link InvalidArgumentException}. Do not modify a record while a call that has received it is pending.
  *
  * @param <T> the record class
  */

@@ -253,6 +253,18 @@ class RecordsTest {
     }
 
     @Test
+    void getAllKeepsTheOrderOfManyIds() {
+        List<String> stored = List.of("many0", "many99", "many100", "many249");
+        stored.forEach(id -> users.create(id, new User(id, "", 0)));
+
+        var found = users.getAll(
+                IntStream.range(0, 300).mapToObj(i -> "many" + i % 250).toList());
+
+        assertEquals(stored, List.copyOf(found.keySet()));
+        assertEquals(stored, found.values().stream().map(User::email).toList());
+    }
+
+    @Test
     void wrongUseIsRefused() {
         var accounts =
                 Records.of(system, RecordBehavior.<Account>typeKey("User")).blocking();

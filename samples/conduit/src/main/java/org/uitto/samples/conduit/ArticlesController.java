@@ -184,7 +184,7 @@ class ArticlesController {
         Form form = given(body.article(), "article");
         String title = text("title", form.title(), old.title(), 200);
         String slug =
-                (title + "-" + id.substring(0, 8)).toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}]+", "-");
+                (title + "-" + id.substring(0, 8)).toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{M}\\p{N}]+", "-");
         List<String> tags = Objects.requireNonNullElse(form.tagList(), old.tags());
         require(tags.size() <= MAX_TAGS, "tagList", "has more than " + MAX_TAGS + " tags");
         return new Content(

@@ -1,5 +1,6 @@
 package org.uitto.samples.conduit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.uitto.samples.conduit.Refusal.edited;
 import static org.uitto.samples.conduit.Refusal.found;
 import static org.uitto.samples.conduit.Refusal.given;
@@ -115,8 +116,8 @@ class UsersController {
     private static User filled(User old, Form form, Optional<String> passwordHash) {
         String username = text("username", form.username(), old.username(), 100).strip();
         String email = text("email", form.email(), old.email(), 254).strip();
-        require(username.matches("(?!\\.+$)[^/\\\\\\p{Cntrl}]+"), "username", "cannot be part of a URL");
-        require(email.matches("\\S+@\\S+"), "email", "is invalid");
+        require(username.matches("(?!\\.+$)[^/\\\\\\p{Cntrl}\\p{Cs}]+"), "username", "cannot be part of a URL");
+        require(email.matches("\\S+@\\S+") && email.getBytes(UTF_8).length <= 254, "email", "is invalid");
         return new User(
                 old.id(),
                 username,

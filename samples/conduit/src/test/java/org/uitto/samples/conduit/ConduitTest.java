@@ -61,6 +61,10 @@ class ConduitTest {
         guest.send("GET /api/user").expect(401);
         new Client(guest.port(), anna.token() + "x").send("GET /api/user").expect(401);
         guest.signUp(" ", "x@example.com").expect(422);
+        guest.signUp("a\\u0308nni", "x@example.com").expect(409);
+        guest.signUp("\\ud800", "x@example.com").expect(422);
+        guest.signUp("spaced", "spaced@example.com ").expect(201);
+        guest.logIn("spaced@example.com ", "secret").expect(200);
         guest.signUp("x", "x").expect(422);
         guest.send("POST /api/users {}").expect(422);
         guest.send("POST /api/users {").expect(400);
@@ -109,5 +113,6 @@ class ConduitTest {
         assertValue(bert, "DELETE /api/profiles/anna/follow", "/profile/following", "false");
         assertList("?favorited=bert", "[] of 0");
         assertValue(guest, "GET /api/tags", "/tags", "[\"tea\"]");
+        assertThat(publish(anna, "हिंदी", "")).startsWith("/api/articles/हिंदी-");
     }
 }

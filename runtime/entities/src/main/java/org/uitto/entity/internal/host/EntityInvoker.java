@@ -16,7 +16,10 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.entity.internal.timers.TimerOwner;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.effect.Decision;
@@ -34,6 +37,9 @@ final class EntityInvoker<Command> {
     private final EventAndStateRoundTripCheck roundTrips;
     private final StateMachineContext context;
 
+    /** What the store has skipped since the replica last asked. */
+    private final VersionDifferences<Omission> differences;
+
     /** Null unless this node leads. */
     private @Nullable ActivationHandler<Command> activations;
 
@@ -41,11 +47,13 @@ final class EntityInvoker<Command> {
             StateMachineContext context,
             EntityTypeKey<Command> key,
             EntityEventHandler<Command> events,
-            GroupCount groupCount) {
+            GroupCount groupCount,
+            VersionDifferences<Omission> differences) {
         this.context = context;
         this.key = key;
         this.events = events;
         this.groupCount = groupCount;
+        this.differences = differences;
 
         this.roundTrips =
                 new EventAndStateRoundTripCheck(context.system(), true, context.checks(), context.protocolVersion());
@@ -84,6 +92,15 @@ final class EntityInvoker<Command> {
                     + " has just started after a failure, and handles its stashed commands first. Retry the command.");
         }
         return invocation;
+    }
+
+    private void requireCompleteState(String id) {
+        if (differences.hasOmissions() || !context.isStateTrusted().getAsBoolean()) {
+            throw new TemporaryRejectionException(
+                    "Entity " + id + " of " + key.name()
+                            + " was not changed, because that could lose values: the leader's release lacks a stored field, which its log names, or its state has diverged."
+                            + " Deploy a release that has the field, or declares it as @Removed; see docs/operate/releases.md.");
+        }
     }
 
     /** The handling of one command by one entity. */
@@ -163,6 +180,11 @@ final class EntityInvoker<Command> {
             Decision<AppliedEvent<Object>, Object> own = call != null && call.repeat() != null
                     ? Decision.of(entity.state(), call.repeat())
                     : withInitialSignals(() -> runHandler(message));
+            if (message instanceof RequiresAllFields
+                    && found != null
+                    && !own.events().isEmpty()) {
+                requireCompleteState(id);
+            }
             if (stashable instanceof FiredTimer timer) {
                 times = timer.recordIn(times, own.has(Step.Control.STASH) && context.hasFifthVersion());
             }

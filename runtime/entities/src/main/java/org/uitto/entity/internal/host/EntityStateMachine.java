@@ -113,7 +113,8 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             active.observeStateClasses(context.storage().onStateClass());
         }
         this.groupCount = new GroupCount(setup, effects);
-        this.invoker = new EntityInvoker<>(context, key, events, groupCount);
+        this.invoker = new EntityInvoker<>(
+                context, key, events, groupCount, store.versions().differences());
         this.timers = new EntityTimers<>(key, invoker::startForTimer, events::speculate, context.clock());
         this.importer = new EntityImporter<>(key, invoker, effects, events);
         this.splits = new SplitHandler(key, effects, setup.splits(), context::hasThirdVersion);

@@ -54,7 +54,7 @@ final class Indexer {
     private boolean isRunning;
     private boolean coversAll;
 
-    /** Whether the first page of a pass is checked. Until then, an unverified index may be that of another function. */
+    /** Whether a pass has checked all entities or, of a large type, its first page. Until then, an unverified index may be that of another function. */
     private boolean hasSample;
 
     private long maxEntryBytes;
@@ -177,7 +177,7 @@ final class Indexer {
         update.constraints.replaceAll(each -> declarations.lacks(each)
                 ? each
                 : each.withProgress(each.isActive(), Math.max(each.nextSlice(), each.isActive() ? slice : slice - 1)));
-        if (!hasSample) {
+        if (!hasSample && (last.isEmpty() || table.count() > MAX_AWAITED_ENTITIES)) {
             hasSample = true;
             releaseHeld();
         }

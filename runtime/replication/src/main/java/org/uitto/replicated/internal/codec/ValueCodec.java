@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -278,11 +279,26 @@ public final class ValueCodec {
      * {@link CodecException}.
      */
     public List<Object> readCommands(Input input, int count, ClassShapes writtenAs, AskHome home) {
+        return readCommands(input, count, writtenAs, home, command -> false);
+    }
+
+    /** Also treats a command with a skipped value as unreadable, if it {@code requiresAllFields}. */
+    public List<Object> readCommands(
+            Input input, int count, ClassShapes writtenAs, AskHome home, Predicate<Object> requiresAllFields) {
         List<Object> commands = new ArrayList<>(count);
+        List<Omission> skipped = new ArrayList<>();
+        Consumer<Omission> omissions = omissionLogger.andThen(skipped::add);
         home.enter();
         try {
             for (int i = 0; i < count; i++) {
-                commands.add(readOrFailure(input, writtenAs));
+                Object command = readOrFailure(input, writtenAs, omissions);
+                commands.add(
+                        skipped.isEmpty() || !requiresAllFields.test(command)
+                                ? command
+                                : new CodecException("The leader's release lacks "
+                                        + skipped.get(0).text()
+                                        + ", and would lose its value. Finish the rolling update."));
+                skipped.clear();
             }
         } finally {
             AskHome.leave();
@@ -290,9 +306,9 @@ public final class ValueCodec {
         return commands;
     }
 
-    private Object readOrFailure(Input input, ClassShapes writtenAs) {
+    private Object readOrFailure(Input input, ClassShapes writtenAs, Consumer<Omission> omissions) {
         try {
-            return read(input, writtenAs, omissionLogger);
+            return read(input, writtenAs, omissions);
         } catch (CodecException e) {
             return e;
         }

@@ -10,8 +10,11 @@ import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -31,6 +34,7 @@ final class CommandBatchHandler<Command, Event, State> {
     private final GroupId group;
     private final NodeId self;
     private final CommandTracing tracing;
+    private final EntityAddressing entities;
 
     private record Decoded(CommandBatch batch, LocalCommands commands) {}
 
@@ -38,11 +42,13 @@ final class CommandBatchHandler<Command, Event, State> {
     private final Map<LeaderSession, Decoded> unfinished = new WeakHashMap<>();
 
     /** @param self this node */
-    CommandBatchHandler(ValueCodec codec, GroupId group, NodeId self, CommandTracing tracing) {
+    CommandBatchHandler(
+            ValueCodec codec, GroupId group, NodeId self, CommandTracing tracing, EntityAddressing entities) {
         this.codec = codec;
         this.group = group;
         this.self = self;
         this.tracing = tracing;
+        this.entities = entities;
     }
 
     /** Handles the queued batches of {@code session} whose turn has come. */
@@ -108,10 +114,16 @@ final class CommandBatchHandler<Command, Event, State> {
                     codec.readSchemas(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(0);
             return new LocalCommands(
-                    codec.readCommands(input, serialized.count(), schemas, AskHome.of(batch.proxy())), contexts);
+                    codec.readCommands(
+                            input, serialized.count(), schemas, AskHome.of(batch.proxy()), this::requiresAllFields),
+                    contexts);
         } catch (CodecException e) {
             return new LocalCommands(Collections.nCopies(serialized.count(), e));
         }
+    }
+
+    private boolean requiresAllFields(Object command) {
+        return KeyedCommand.unwrap(entities.addressOf(command).message()) instanceof RequiresAllFields;
     }
 
     private CommandOrigin origin(CommandBatch batch, long number, Object command, CommandTraceContexts contexts) {

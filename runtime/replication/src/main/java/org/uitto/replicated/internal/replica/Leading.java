@@ -77,7 +77,8 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
                 replica.codec,
                 replica.setup.consistencyCheck().group(),
                 replica.setup.self(),
-                CommandTracing.of(replica.actor.getSystem()));
+                CommandTracing.of(replica.actor.getSystem()),
+                replica.definition.addressing());
         this.clockCorrection = new ClockCorrection<>(replica, leadership, this::propose);
     }
 

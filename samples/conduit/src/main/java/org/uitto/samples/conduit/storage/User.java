@@ -1,5 +1,6 @@
 package org.uitto.samples.conduit.storage;
 
+import java.text.Normalizer;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +21,7 @@ public record User(
     public static final Unique<User> NAME = Unique.of(KEY, "username", 1, user -> Optional.of(keyOf(user.username)));
 
     public static Key keyOf(String text) {
-        return Key.of(text.toLowerCase(Locale.ROOT));
+        return Key.of(Normalizer.normalize(text.strip().toLowerCase(Locale.ROOT), Normalizer.Form.NFC));
     }
 
     public User withFollowing(Set<String> ids) {

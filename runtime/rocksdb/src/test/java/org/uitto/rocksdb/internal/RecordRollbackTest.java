@@ -1,0 +1,143 @@
+package org.uitto.rocksdb.internal;
+
+import static org.awaitility.Awaitility.waitAtMost;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.Raft;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityContext;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.records.BlockingRecords;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.records.Records;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.Removed;
+import org.uitto.reach.internal.PortAllocator;
+import org.uitto.replicated.ReplicationException.Rejected;
+import org.uitto.replicated.SnapshotOutcome.Result;
+import org.uitto.settings.NodeConfig;
+
+/** Writes records through a leader whose class lacks a field. */
+@Tag("thorough")
+class RecordRollbackTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    // Releases of one class, which share an id.
+    record Older(int euros) implements KryoSerializable {}
+
+    record Newer(int euros, long cents) implements KryoSerializable {}
+
+    @Removed("cents")
+    record Dropped(int euros) implements KryoSerializable {}
+
+    private final List<ActorSystem<Void>> systems = new ArrayList<>();
+    private final String address = "127.0.0.1:" + PortAllocator.next();
+    private String store = "heap";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @AfterEach
+    void stop() {
+        systems.forEach(ActorSystem::terminate);
+        systems.forEach(
+                system -> system.getWhenTerminated().toCompletableFuture().join());
+        systems.clear();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"heap, false", "heap, true", "disk, true"})
+    void aRollbackOverwritesNoValueUntilItsFieldIsRemoved(String kind, boolean takesSnapshot) {
+        store = kind;
+        deploy(Newer.class, context -> new RecordBehavior<Newer>(context) {}).create("a", new Newer(1, 50));
+        if (takesSnapshot) {
+            var operations = Raft.get(systems.get(0)).operations();
+            waitAtMost(TIMEOUT)
+                    .until(() -> List.of(Result.TAKEN, Result.NOTHING_NEW)
+                            .contains(operations
+                                    .takeSnapshot(key().group(), address, TIMEOUT)
+                                    .toCompletableFuture()
+                                    .join()
+                                    .result()));
+        }
+
+        var older = deploy(Older.class, context -> new RecordBehavior<Older>(context) {});
+
+        assertRejected("@Removed", () -> older.update("a", account -> new Older(2)));
+        assertEquals(Optional.of(new Older(1)), older.get("a"));
+        assertTrue(older.create("b", new Older(1)) && older.delete("b"));
+        var newer = deploy(Newer.class, context -> new RecordBehavior<Newer>(context) {});
+        assertEquals(Optional.of(new Newer(1, 50)), newer.update("a", account -> account));
+        var dropped = deploy(Dropped.class, context -> new RecordBehavior<Dropped>(context) {});
+        assertEquals(Optional.of(new Dropped(2)), dropped.update("a", account -> new Dropped(2)));
+    }
+
+    @Test
+    void aNewerCallerCanWriteOnlyTheDefaultOfItsField() {
+        deploy(Older.class, context -> new RecordBehavior<Older>(context) {});
+        ActorSystem<Void> client = start(Newer.class, Map.of("uitto.contact-points.0", address));
+        BlockingRecords<Newer> newer = Records.<Newer>of(client, key()).blocking();
+
+        assertRejected("cents", () -> newer.create("a", new Newer(1, 50)));
+        assertTrue(newer.create("a", new Newer(1, 0)));
+        assertRejected("cents", () -> newer.withIdempotencyKey("key").update("a", account -> new Newer(2, 50)));
+        assertEquals(Optional.of(new Newer(2, 0)), newer.update("a", account -> new Newer(account.euros() + 1, 0)));
+    }
+
+    private static void assertRejected(String text, Executable write) {
+        String failure = assertThrows(Rejected.class, write).toString();
+        assertTrue(failure.contains(text), failure);
+    }
+
+    private static <R extends KryoSerializable> EntityTypeKey<RecordCommand<R>> key() {
+        return RecordBehavior.typeKey("Account");
+    }
+
+    private <R extends KryoSerializable> BlockingRecords<R> deploy(
+            Class<R> release, Function<EntityContext<RecordCommand<R>>, RecordBehavior<R>> factory) {
+        stop();
+        ActorSystem<Void> node = start(
+                release,
+                Map.of("uitto.node", "a", "uitto.members.a", address, "uitto.data-directory", folder.toString()));
+        EntityTypeKey<RecordCommand<R>> key = key();
+        ClusterSharding.get(node).init(Entity.of(key, context -> factory.apply(context)));
+        return Records.of(node, key).blocking();
+    }
+
+    private ActorSystem<Void> start(Class<?> release, Map<String, String> settings) {
+        Config config = ConfigFactory.parseString("""
+                include required(classpath("uitto.conf"))
+                uitto.kryo.registrations { "%s" = 1900 }
+                uitto { entities.store = %s, store.min-free-space = 64 MiB, proxy.give-up-after = 60 s }
+                """.formatted(release.getName(), store));
+        ActorSystem<Void> system = ActorSystem.create(
+                Behaviors.empty(),
+                "records",
+                NodeConfig.complete(
+                        ConfigFactory.load(ConfigFactory.parseMap(settings).withFallback(config))));
+        systems.add(system);
+        return system;
+    }
+}

@@ -13,12 +13,16 @@ final class ComparisonSchedule {
     /** The comparisons of one group may use 1/SHARE of one core. */
     private static final int SHARE = 100;
 
+    /** A checksum that takes longer may have waited for class loading, a garbage collection or a busy machine. */
+    private static final long PLAUSIBLE_NANOS = Duration.ofMillis(100).toNanos();
+
     private final long intervalNanos;
     private final long idleDelayNanos;
     private boolean isChanged;
     private long firstChangeAtNanos;
     private long lastChangeAtNanos;
     private long notBeforeNanos;
+    private long lastElapsedNanos;
 
     /**
      * @param interval the time between comparisons while writes continue
@@ -61,6 +65,13 @@ final class ComparisonSchedule {
     void onStarted(long nowNanos) {
         isChanged = false;
         notBeforeNanos = nowNanos + 2 * idleDelayNanos;
+    }
+
+    /** Returns the CPU time of the latest checksum. A long time counts only if it repeats, so one pause does not stop comparisons for minutes. */
+    long estimateCost(long elapsedNanos) {
+        long costNanos = Math.min(elapsedNanos, Math.max(lastElapsedNanos, PLAUSIBLE_NANOS));
+        lastElapsedNanos = elapsedNanos;
+        return costNanos;
     }
 
     /** Records the CPU time that a comparison took on this node. */

@@ -368,8 +368,9 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     @Override
     public void onChecksumComputed(ChecksumComputed computed) {
         isComputing = false;
-        budget.spend(computed.costNanos());
-        schedule.recordCost(computed.costNanos(), budget.nowNanos());
+        long costNanos = schedule.estimateCost(computed.costNanos());
+        budget.spend(costNanos);
+        schedule.recordCost(costNanos, budget.nowNanos());
         computed.state().ifPresent(state -> {
             ChecksumReport report = new ChecksumReport(self, computed.index(), state);
             if (computed.proposer().equals(self)) {

@@ -19,6 +19,16 @@ class ComparisonScheduleTest {
             new ComparisonSchedule(Duration.ofSeconds(10), Duration.ofMillis(500), 0);
 
     @Test
+    void aSlowChecksumCountsOnlyIfItRepeats() {
+        ComparisonSchedule costs = new ComparisonSchedule(Duration.ofSeconds(30), Duration.ofMillis(500), 0);
+
+        assertEquals(100_000_000, costs.estimateCost(2_000_000_000));
+        assertEquals(1_000_000, costs.estimateCost(1_000_000));
+        assertEquals(100_000_000, costs.estimateCost(900_000_000));
+        assertEquals(800_000_000, costs.estimateCost(800_000_000));
+    }
+
+    @Test
     void nothingIsDueUntilSomethingChanges() {
         assertEquals(ComparisonSchedule.NEVER, schedule.nanosUntilDue(SECOND));
 

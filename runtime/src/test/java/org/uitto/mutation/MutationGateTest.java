@@ -59,7 +59,7 @@ class MutationGateTest {
     void pageListsEveryMutation() throws IOException {
         List<String> rows = Files.readString(PAGE)
                 .lines()
-                .filter(line -> line.matches("\\| [A-L][0-9].*"))
+                .filter(line -> line.matches("\\| [A-Z][0-9].*"))
                 .map(line -> line.substring(0, line.indexOf('|', line.indexOf('|', 2) + 1)))
                 .toList();
 

@@ -270,7 +270,8 @@ final class ReplicaContext<Command, Event, State> {
         actor.getLog()
                 .warn(
                         "Node {} skips {}, which a newer version of the application has written{}. The log keeps the data, and this node"
-                                + " recovers it once it runs that version. Update it, or declare a field that is no longer needed with @Removed.",
+                                + " recovers it once it runs that version. Update it, or declare a field that is no longer needed with @Removed."
+                                + " A whole state that this node persists as the leader, as a DurableStateBehavior does, replaces such values for good.",
                         setup.self(),
                         omission.text(),
                         applied.skipped()

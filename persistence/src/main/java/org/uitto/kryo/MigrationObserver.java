@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.StructuralChecksum;
@@ -44,6 +45,7 @@ final class MigrationObserver {
 
     private @Nullable ClassSchema latestSchema;
     private int latestCount;
+    private boolean hasWarned;
     private List<Reading> earlier = List.of();
 
     MigrationObserver(
@@ -96,9 +98,12 @@ final class MigrationObserver {
             latestCount = versions.count();
             earlier = versions.migrationsOfValues(written);
         }
-        // Projections have no such listener, and must be able to read events of any age.
+        // Commands that arrive directly have no such listener.
         for (int i = 0; i < earlier.size() && kryo.readContext().versionListener() != null; i++) {
             requireMigration(earlier.get(i), values, dropped);
+            if (!hasWarned && !ClassVersions.mayMigrate(type)) {
+                warnIfUnfilled(earlier.get(i), values);
+            }
         }
         if (!dropped.isEmpty()) {
             requireInputs(written, dropped);
@@ -151,6 +156,23 @@ final class MigrationObserver {
                     && (isNested ? oldSchemas().containsAll(reading.oldSchemas()) : isDefault(values, i))) {
                 throw new KryoException("In such data, an earlier release has filled " + fields[i].name() + " of "
                         + type.getName() + " from " + source.get() + ". " + ClassVersions.remedy(source.get()));
+            }
+        }
+    }
+
+    /** The class may be that of a rollback, which must serve. All stored fields are kept, so the migration can be restored. */
+    private void warnIfUnfilled(Reading reading, Object[] values) {
+        for (int i = 0; i < fields.length; i++) {
+            if (reading.hasOutput(own.parts().get(i))
+                    && isDefault(values, i)
+                    && withValues(values).stream().mapToObj(own.parts()::get).anyMatch(reading::hasInput)) {
+                hasWarned = true;
+                LoggerFactory.getLogger(MigrationObserver.class)
+                        .warn(
+                                "Another release has filled {} of {} from {}, but this one reads its default in stored data. Unless this is a rollback, restore that code until \"uitto status\" shows no old version of the class.",
+                                fields[i].name(),
+                                type.getName(),
+                                reading.inputs());
             }
         }
     }

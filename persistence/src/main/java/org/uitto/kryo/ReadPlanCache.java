@@ -81,7 +81,7 @@ final class ReadPlanCache {
         }
     }
 
-    /** Only replicas and rebuilds listen for versions. The other readers of events, such as projections, must be able to read any age. */
+    /** A reader that does not use the value, such as an erasure, has no listener for versions, and must be able to read any age. */
     private void requireMigration() {
         int count = registry.versions().count();
         if (count != checkedVersionCount && latestSchema != null && context.versionListener() != null) {

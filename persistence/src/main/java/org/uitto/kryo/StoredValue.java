@@ -230,9 +230,7 @@ public final class StoredValue {
         Optional<JacksonProperties> after = DelegatingSerializer.propertiesOf(current.bytes, codec.bindings());
         boolean isJackson = before.isPresent() && after.isPresent();
         if (isJackson
-                ? before.get()
-                        .hasValuesUnknownTo(
-                                after.get(), codec.bindings().versionCheck().formerNamesIn(className(codec)))
+                ? codec.bindings().versionCheck().reportUnknownValues(className(codec), before.get(), after.get())
                 : current.bytes.length < bytes.length) {
             return Change.LOSS;
         }

@@ -32,6 +32,7 @@ final class GroupEventStream {
         this.offsets = new OffsetChecker(name, after);
         this.isMerged = isMerged;
         pages.expectHistory(after.history());
+        pages.importClassVersions();
     }
 
     /** The next index to read, and whether the start offset is known to be within the log. */

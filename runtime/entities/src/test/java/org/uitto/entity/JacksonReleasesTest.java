@@ -21,23 +21,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.LoggedLines;
 import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.log.NodeId;
@@ -59,7 +68,7 @@ class JacksonReleasesTest {
 
     private final LoopbackCluster cluster = new LoopbackCluster(
             ConfigFactory.parseString(
-                    "uitto.log.snapshot-store = uitto.snapshot-store\nuitto.comparison.interval = off"),
+                    "uitto.log.snapshot-store = uitto.snapshot-store\nuitto.comparison.interval = off\npekko.actor.serialization-bindings.Account = jackson-cbor"),
             "a",
             "b",
             "c");
@@ -154,6 +163,92 @@ class JacksonReleasesTest {
                 old, release("@Removed(\"credit\") record Account(long cents) {}", second), "Restore the field credit");
     }
 
+    @Test
+    void aStreamRefusesAnEventWithARenamedPropertyAlsoOnAClient() {
+        startWithCredit();
+
+        assertTrue(streamOnClient("record Account(@JsonAlias(\"credit\") long balance) {}")
+                .contains("balance=500"));
+        String error =
+                "" + assertThrows(CompletionException.class, () -> streamOnClient("record Account(long balance) {}"));
+        assertTrue(error.contains("Account.credit no longer exists"), error);
+    }
+
+    private String streamOnClient(String source) {
+        cluster.stop("client");
+        ActorSystem<Void> client = withClass(compile(source), () -> cluster.startClient("client"));
+        return Events.of(client)
+                .currentEventsBySlices(KEY, 0, 1023, EventOffset.NONE)
+                .runWith(Sink.seq(), client)
+                .toCompletableFuture()
+                .join()
+                .toString();
+    }
+
+    @Test
+    void aPropertyThatWasRolledBackIsNotRemovedUnlessItHasReturned() throws Exception {
+        String tried = "record Account(long credit, String note) {}";
+        String next = "record Account(long credit, int level) {}";
+
+        assertEquals(0, droppedAfter(CREDIT, tried, CREDIT, next));
+        assertEquals(1, droppedAfter(CREDIT, tried, CREDIT, tried, next));
+    }
+
+    private int droppedAfter(String... sources) throws KryoSerializationException {
+        KryoCodec codec = null;
+        int count = 0;
+        for (String source : sources) {
+            codec = codec == null ? release(source) : release(source, codec);
+            store(codec, source, "{}");
+            count = codec.bindings().droppedProperties(compile(source)).size();
+        }
+        return count;
+    }
+
+    @Test
+    void aWarningNamesASkippedPropertyOfDataWithoutARecordedStructure() throws Exception {
+        StoredValue old = store(release(CREDIT), CREDIT, "{'credit':500}");
+
+        try (LoggedLines log = new LoggedLines(JacksonVersionCheck.class)) {
+            assertEquals(List.of("Account"), old.otherVersions(release("record Account(long balance) {}")));
+            assertTrue(
+                    log.all().toString().contains("the property credit"),
+                    log.all().toString());
+        }
+    }
+
+    @Test
+    void deletingTheDeclarationOfARemovalFreesTheName() throws Exception {
+        String without = "record Account(int level) {}";
+        String declared = "@Removed(\"credit\") " + without;
+
+        assertEquals(1, droppedAfter(CREDIT, declared));
+        assertEquals(0, droppedAfter(CREDIT, declared, without));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        (int a, float b, Long c) {} | (long a, double b, long c, String d) {} | {'a':1,'b':0.1,'c':2} | a=1, b=0.1, c=2, d=null
+        (String a, long b) {} | (E a, java.math.BigDecimal b) { enum E { X } } | {'a':'X','b':100} | a=X, b=100
+        (List<String> a, String b) {} | (Set<String> a, Optional<String> b) {} | {'a':['x']} | a=[x], b=Optional.empty
+        (String a) {} | (Id a) { record Id(@JsonValue String s) { @JsonCreator(mode = JsonCreator.Mode.DELEGATING) Id {} } } | {'a':'x'} | a=Id[s=x]
+        (E a, Map<E, Long> b) { enum E { X, Y } } | (E a, Map<E, Long> b) { enum E { @JsonAlias("X") Z } } | {'a':'X','b':{'X':1}} | a=Z, b={Z=1}
+        (@JsonAlias("a") int b) {} | (@JsonAlias("b") int a) {} | {'b':1} | a=1
+        (int a, String b, boolean c) {} | (@JsonProperty("a") int z, long d) {} | {'a':1} | z=1, d=0
+        (P a) { record P(int n) {} } | (Q a) { record Q(long n, List<Q> m) {} } | {'a':{'n':1}} | a=Q[n=1, m=null]
+        (int a, int b) {} | (int a) { public int getB() { return 2 * a; } } | {'a':1,'b':2} | a=1
+        (P a) { record P(int n) {} } | (S a) { @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = P.class) @JsonSubTypes(@JsonSubTypes.Type(P.class)) sealed interface S {} record P(int n) implements S {} } | {'a':{'n':1}} | a=P[n=1]
+        (S a) { @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(value = P.class, name = "p")) sealed interface S {} record P(int n) implements S {} } | (S a) { @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(value = Q.class, names = {"q", "p"})) sealed interface S {} @JsonTypeName("q") record Q(int n) implements S {} } | {'a':{'@type':'p','n':1}} | a=Q[n=1]
+        """)
+    void anEditThatKeepsAllValuesIsAccepted(String before, String after, String json, String expected)
+            throws Exception {
+        KryoCodec writer = release("record Account" + before);
+        StoredValue value = store(writer, "record Account" + before, json);
+
+        assertEquals("Account[" + expected + "]", read(value, release("record Account" + after, writer)));
+        assertEquals(List.of(), skipped);
+    }
+
     private String read(StoredValue value, KryoCodec codec) throws KryoSerializationException {
         return value.value(codec, new VersionListener<Omission>() {
                     @Override
@@ -228,38 +323,40 @@ class JacksonReleasesTest {
     private void deploy(String node, String source) {
         cluster.stop(node);
         Class<?> type = compile(source);
+        ActorSystem<Void> system = withClass(type, () -> cluster.startNode(node, """
+        uitto.journal { directory = "%1$s/journal", segment-size = 1 MiB, reserve = 1 MiB }
+        uitto.snapshot-store.directory = "%1$s/snapshots"
+        """.formatted(folder.resolve(node))));
+        ClusterSharding.get(system).init(Entity.of(KEY, context -> new ReplicatedBehavior<Put, Object, Object>() {
+            @Override
+            protected Object emptyState() {
+                return parse("{}", type);
+            }
+
+            @Override
+            protected CommandHandler<Put, Object, Object> commandHandler() {
+                return (state, put) -> put.json().isEmpty()
+                        ? Effect().reply(put.replyTo(), state.toString())
+                        : Effect()
+                                .persist(storesStates ? parse(put.json(), type) : put.json())
+                                .thenReply(put.replyTo(), Object::toString);
+            }
+
+            @Override
+            protected EventHandler<Object, Object> eventHandler() {
+                return (state, event) -> event instanceof String json ? parse(json, type) : event;
+            }
+        }));
+    }
+
+    private static ActorSystem<Void> withClass(Class<?> type, Supplier<ActorSystem<Void>> start) {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(type.getClassLoader());
         try {
-            cluster.startNode(node, """
-        uitto.journal { directory = "%1$s/journal", segment-size = 1 MiB, reserve = 1 MiB }
-        uitto.snapshot-store.directory = "%1$s/snapshots"
-        pekko.actor.serialization-bindings.Account = jackson-cbor
-        """.formatted(folder.resolve(node)));
+            return start.get();
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
-        ClusterSharding.get(cluster.system(node))
-                .init(Entity.of(KEY, context -> new ReplicatedBehavior<Put, Object, Object>() {
-                    @Override
-                    protected Object emptyState() {
-                        return parse("{}", type);
-                    }
-
-                    @Override
-                    protected CommandHandler<Put, Object, Object> commandHandler() {
-                        return (state, put) -> put.json().isEmpty()
-                                ? Effect().reply(put.replyTo(), state.toString())
-                                : Effect()
-                                        .persist(storesStates ? parse(put.json(), type) : put.json())
-                                        .thenReply(put.replyTo(), Object::toString);
-                    }
-
-                    @Override
-                    protected EventHandler<Object, Object> eventHandler() {
-                        return (state, event) -> event instanceof String json ? parse(json, type) : event;
-                    }
-                }));
     }
 
     private String readFromCanary() {

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
@@ -45,6 +46,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.copy.ViewOfPart;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.values.AwkwardValues.Cached;
@@ -233,6 +235,29 @@ class HandlerIsolationTest {
         String message = "" + assertThrows(IllegalStateException.class, () -> handle(runner, hotel, "join"));
         assertTrue(message.contains("Room.view"), message);
         assertEquals(Set.of("anna"), hotel.rooms.get(299).guests);
+    }
+
+    static final class Shelf {
+        final Map<String, Integer> counts = new HashMap<>();
+
+        @Nullable
+        Iterable<Map.Entry<String, Integer>> view;
+    }
+
+    private static final class Warehouse {
+        final List<Shelf> shelves =
+                new ArrayList<>(Stream.generate(Shelf::new).limit(300).toList());
+    }
+
+    @Test
+    void aViewInALargeCollectionMayBeDeclaredAsAnIterableOfEntries() {
+        Warehouse state = new Warehouse();
+        Shelf last = state.shelves.get(299);
+        last.view = Collections.unmodifiableSet(last.counts.entrySet());
+
+        assertEquals(
+                1,
+                ViewOfPart.findDeclared(state, DeclaredType.of(Warehouse.class)).size());
     }
 
     @Test

@@ -109,8 +109,7 @@ public final class JacksonMigrations {
             JacksonProperties after =
                     JacksonProperties.of(format.serializer, current).orElseThrow();
             if (!before.values().equals(after.values())) {
-                listener.onOtherVersion(
-                        className, before.hasValuesUnknownTo(after, structures.formerNamesIn(format.manifest)));
+                listener.onOtherVersion(className, structures.reportUnknownValues(format.manifest, before, after));
                 if (after.hasValuesAddedTo(before)) {
                     structures
                             .namesIn(format.manifest)

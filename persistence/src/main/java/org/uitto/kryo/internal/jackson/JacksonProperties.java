@@ -40,13 +40,26 @@ public record JacksonProperties(Map<String, Set<String>> values, Set<String> pat
         }
     }
 
-    /** Returns whether a value is in a property that {@code other} lacks, and that is not among the {@code formerNames} of its classes. */
-    public boolean hasValuesUnknownTo(JacksonProperties other, Set<String> formerNames) {
+    /** Returns the paths of the values in properties that {@code other} lacks, and that are not among the {@code formerNames} of its classes. */
+    List<String> pathsUnknownTo(JacksonProperties other, Set<String> formerNames) {
         return values.keySet().stream()
                 .filter(path ->
                         !other.values.containsKey(path) && !other.paths.contains(path.replaceFirst("(\\[])+$", "")))
-                .anyMatch(
-                        path -> Stream.of(path.replace("[]", "").split("/", 0)).noneMatch(formerNames::contains));
+                .filter(path -> Stream.of(path.replace("[]", "").split("/", 0)).noneMatch(formerNames::contains))
+                .toList();
+    }
+
+    /** Returns the name of the outermost property on {@code path} that this lacks. The others may be keys of a map, and so a user's data. */
+    String firstMissingOn(String path) {
+        StringBuilder start = new StringBuilder();
+        for (String step : path.substring(path.indexOf('/') + 1).split("/", 0)) {
+            String name = step.replace("[]", "");
+            if (!paths.contains(start + "/" + name)) {
+                return name;
+            }
+            start.append('/').append(step);
+        }
+        return "";
     }
 
     /** Returns whether a property has a value that it lacks in {@code stored}, other than a default, or that of a renamed property. */

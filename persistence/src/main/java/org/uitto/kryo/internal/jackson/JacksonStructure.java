@@ -84,6 +84,11 @@ public final class JacksonStructure {
                 .find();
     }
 
+    /** Returns whether a description declares this name as removed at any depth. */
+    static boolean hasRemoved(String description, String name) {
+        return description.contains(FORMER + name + "\":\"\"");
+    }
+
     /** Returns the parts of a description that {@code type} would lose, change or fail to read. */
     public List<String> differences(String stored, Class<?> type) {
         return JacksonComparison.of(this, stored, type).all.stream()
@@ -200,11 +205,11 @@ public final class JacksonStructure {
         return mapper.get("getSerializerProviderInstance")
                 .find("findTypeSerializer", type.javaType)
                 .filter(serializer -> !type.isExact)
-                .map(serializer -> subtypesOf(type.raw(), serializer))
+                .map(serializer -> subtypesOf(type.raw(), serializer, isReading))
                 .orElseGet(() -> propertiesOf(type, isReading));
     }
 
-    private Map<String, Declared> subtypesOf(Class<?> base, JacksonObject typeSerializer) {
+    private Map<String, Declared> subtypesOf(Class<?> base, JacksonObject typeSerializer, boolean isReading) {
         Map<String, Declared> subtypes = new HashMap<>();
         String property =
                 typeSerializer.find("getPropertyName").map(name -> name + "=").orElse("");
@@ -223,6 +228,17 @@ public final class JacksonStructure {
                                 "(" + property + id + ")", new Declared(mapper.get("constructType", subtype), true));
                     }
                 });
+        if (isReading) { // A renamed subtype is also registered under its former names.
+            JacksonObject annotations =
+                    config.get("introspectClassAnnotations", base).get("getClassInfo");
+            for (JacksonObject named :
+                    config.get("getSubtypeResolver").list("collectAndResolveSubtypesByTypeId", config, annotations)) {
+                named.find("getName")
+                        .ifPresent(id -> subtypes.putIfAbsent(
+                                "(" + property + id + ")",
+                                new Declared(mapper.get("constructType", named.get("getType")), true)));
+            }
+        }
         return subtypes;
     }
 

@@ -25,6 +25,7 @@ import org.uitto.kryo.internal.schema.ClassVersions;
 @SuppressWarnings("ReferenceEquality") // The list of facts is identical until they change.
 public final class JacksonVersionCheck {
     private static final String SEPARATOR = "\n";
+    private static final int MAX_WARNINGS = 100;
 
     /** What the classes of this node have made of a property. */
     public enum Presence {
@@ -38,6 +39,7 @@ public final class JacksonVersionCheck {
 
     private final ClassVersions versions;
     private final ClassFacts facts;
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private final Map<Class<?>, Optional<LocalClass>> classes = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> names = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> formerNames = new ConcurrentHashMap<>();
@@ -120,6 +122,25 @@ public final class JacksonVersionCheck {
             return comparison.differences;
         }
 
+        boolean isRolledBack(String structure) {
+            return switchCountOf(structure) % 2 == 1;
+        }
+
+        synchronized void setRolledBack(String structure, boolean isRolledBack) {
+            if (isRolledBack(structure) != isRolledBack) {
+                facts.add(ClassFacts.Kind.JACKSON_ROLLBACK, keyOf(structure) + (switchCountOf(structure) + 1));
+            }
+        }
+
+        private int switchCountOf(String structure) {
+            return facts.find(ClassFacts.Kind.JACKSON_ROLLBACK, keyOf(structure))
+                    .size();
+        }
+
+        private String keyOf(String structure) {
+            return prefix + structure.hashCode() + SEPARATOR;
+        }
+
         Skipped skipped(Difference difference) {
             return new Skipped(
                     prefix + String.join(SEPARATOR, difference.path()),
@@ -194,16 +215,29 @@ public final class JacksonVersionCheck {
                         + ClassVersions.remedy(each.property()));
     }
 
-    /** Returns the properties that an earlier structure of a class has, and that this node does not write under any name. */
+    /**
+     * Returns the properties that an earlier structure of a class has, and that this node does not write under any name. Deleting the declaration of a
+     * removal frees the name. Also records the later structures as rolled back, so that the next release does not take their properties for removed.
+     */
     public List<Skipped> droppedFrom(Class<?> type) {
         LocalClass local = classes.getOrDefault(type, Optional.empty()).orElse(null);
         List<Skipped> dropped = new ArrayList<>();
         if (local != null) {
             List<String> recorded = local.recorded();
+            int own = recorded.indexOf(local.description);
             for (int i = 0; i < recorded.size(); i++) {
-                boolean isEarlier = i < recorded.indexOf(local.description);
+                if (i >= own) {
+                    local.setRolledBack(recorded.get(i), i > own);
+                }
+                boolean isEarlier = i < own && !local.isRolledBack(recorded.get(i));
+                List<String> later = recorded.subList(i + 1, recorded.size());
                 local.compare(recorded.get(i)).all.stream()
-                        .filter(each -> each.kind() == Kind.REMOVED || (each.kind() == Kind.UNKNOWN && isEarlier))
+                        .filter(each -> each.kind() == Kind.REMOVED
+                                || (each.kind() == Kind.UNKNOWN
+                                        && isEarlier
+                                        && later.stream()
+                                                .noneMatch(
+                                                        other -> JacksonStructure.hasRemoved(other, each.property()))))
                         .filter(each ->
                                 recorded.stream().noneMatch(other -> JacksonStructure.hasAlias(other, each.property())))
                         .map(local::skipped)
@@ -217,9 +251,26 @@ public final class JacksonVersionCheck {
         return names.getOrDefault(manifest, Set.of());
     }
 
-    /** Returns the aliases and the removed properties in the class with this manifest, at any depth. One of its values must have been checked. */
-    public Set<String> formerNamesIn(String manifest) {
-        return formerNames.getOrDefault(manifest, Set.of());
+    /**
+     * Returns whether a checked value has lost a property that its class does not declare, and warns of it. Without a recorded
+     * structure, nothing tells a rename from a removal that an earlier release has made on purpose.
+     */
+    public boolean reportUnknownValues(String manifest, JacksonProperties stored, JacksonProperties rewritten) {
+        List<String> paths = stored.pathsUnknownTo(rewritten, formerNames.getOrDefault(manifest, Set.of()));
+        for (String path : paths) {
+            String name = rewritten.firstMissingOn(path);
+            if (!name.isEmpty()
+                    && !JacksonDifferences.ZEROS.containsAll(stored.values().getOrDefault(path, Set.of()))
+                    && warned.size() < MAX_WARNINGS
+                    && warned.add(manifest + SEPARATOR + name)) {
+                LoggerFactory.getLogger(JacksonVersionCheck.class)
+                        .warn(
+                                "Stored data of {} has a value in the property {}, which this release skips. If it was renamed, add @JsonAlias before the data is written again; if it was removed, list it in @Removed; if it is new, update this node.",
+                                manifest,
+                                name);
+            }
+        }
+        return !paths.isEmpty();
     }
 
     /** Returns the class that a {@link Skipped#key} starts at. */

@@ -41,6 +41,7 @@ public final class ClassVersions {
 
     private final LocalClasses registry;
     private final ClassFacts facts = new ClassFacts();
+    private final VersionExchange exchange = new VersionExchange(this);
     private final Set<String> observedInputs = ConcurrentHashMap.newKeySet();
     private final Set<Reading> readings = new CopyOnWriteArraySet<>();
 
@@ -68,6 +69,10 @@ public final class ClassVersions {
 
     public ClassVersions(LocalClasses registry) {
         this.registry = registry;
+    }
+
+    public VersionExchange exchange() {
+        return exchange;
     }
 
     public ClassFacts facts() {
@@ -396,6 +401,16 @@ public final class ClassVersions {
             output.writeString(fact);
         }
         return output.toBytes();
+    }
+
+    /** Returns the number of items in {@link #toBytes()}, which never falls. */
+    int size() {
+        return readings.size() + migratedManifests.size() + facts.known().size();
+    }
+
+    void restoreLogged(byte[] bytes) {
+        new ClassVersions(registry)
+                .restore(bytes).stream().filter(ClassFacts::isLogged).forEach(facts::restore);
     }
 
     /** Adds a result of {@code toBytes}, and returns its facts. */

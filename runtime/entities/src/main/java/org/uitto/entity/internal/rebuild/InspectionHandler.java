@@ -18,6 +18,7 @@ import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
 /** Renders states and events as JSON for operators, whose tools do not have the application's classes. Not thread-safe. */
@@ -49,7 +50,11 @@ final class InspectionHandler {
                 new PageKey(query.readerId(), query.entityId(), query.from().get());
         CompletableFuture<Reply> page = pages.computeIfAbsent(
                 key,
-                absent -> history.read(key.entityId(), key.from(), appliedIndex, KryoCodec.get(system)::logOmission)
+                absent -> history.read(
+                                key.entityId(),
+                                key.from(),
+                                appliedIndex,
+                                EventReader.checking(KryoCodec.get(system)::logOmission))
                         .thenApplyAsync(InspectionHandler::events, history.executor())
                         .exceptionally(Reply::of)
                         .toCompletableFuture());

@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.io.Output;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.NotedNumber;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
+import org.uitto.replicated.internal.protocol.VersionRequest;
 
 /** A varint whose padding, which Uitto 0.1 ignores, holds what 0.2 and 0.3 have added to a message. New data goes into tagged fields. */
 public final class PaddedNumber {
@@ -23,6 +24,16 @@ public final class PaddedNumber {
 
     public static void writeWithFlag(Output output, long value, boolean flag) {
         new NotedNumber(value, flag ? 1 : 0).write(output);
+    }
+
+    /** A reader of events does not know the protocol version of the replica. Any request but {@code NONE} implies the flag. */
+    public static void writeWithRequest(Output output, long value, boolean flag, VersionRequest request) {
+        int note = switch (request) {
+            case NONE -> flag ? 1 : 0;
+            case HASH -> 2;
+            case CONTENT -> 3;
+        };
+        new NotedNumber(value, note).write(output);
     }
 
     public static void writeWithVersion(Output output, long value, int version) {
@@ -51,6 +62,14 @@ public final class PaddedNumber {
 
     public boolean flag() {
         return number.note() > 0;
+    }
+
+    public VersionRequest request() {
+        return switch (number.note()) {
+            case 0, 1 -> VersionRequest.NONE;
+            case 2 -> VersionRequest.HASH;
+            default -> VersionRequest.CONTENT;
+        };
     }
 
     public int version() {

@@ -67,7 +67,7 @@ public final class SharingAnalysis {
                 .map(FieldModel::declaredType);
         return Stream.concat(types.stream(), ofFields)
                 .flatMap(SharingAnalysis::withArguments)
-                .filter(type -> ClassModel.isCollection(type.raw()))
+                .filter(type -> ClassModel.isCollection(type.raw()) || type.raw() == Iterable.class)
                 .toList();
     }
 
@@ -88,8 +88,10 @@ public final class SharingAnalysis {
                 && Stream.of(List.class, Map.class)
                         .noneMatch(kind -> kind.isAssignableFrom(view.raw()) && !kind.isAssignableFrom(viewed.raw()))
                 && view.arguments().stream()
-                        .allMatch(element -> viewed.arguments().stream()
-                                .anyMatch(other -> element.raw().isAssignableFrom(other.raw())));
+                        .allMatch(element -> viewed.arguments().isEmpty()
+                                || (element.raw() == Map.Entry.class && Map.class.isAssignableFrom(viewed.raw()))
+                                || viewed.arguments().stream()
+                                        .anyMatch(other -> element.raw().isAssignableFrom(other.raw())));
     }
 
     private static int collectionsInFields(Class<?> type, Set<Class<?>> seen) {

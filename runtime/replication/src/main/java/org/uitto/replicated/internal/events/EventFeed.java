@@ -20,9 +20,12 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.util.ByteString;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.MessageRoom;
+import org.uitto.kryo.internal.schema.VersionExchange;
 import org.uitto.log.EntryBatch;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -31,6 +34,7 @@ import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.VersionRequest;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Entries;
 import org.uitto.role.internal.RaftInput.GetEntries;
@@ -231,10 +235,18 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /** Uses chunking, because a single event may be larger than a message. */
     private void reply(GetEvents request, EventPage unfiltered) {
         EventPage page = purge.visible(unfiltered);
+        long hash = 0;
+        ByteString versions = ByteString.emptyByteString();
+        if (request.versions() != VersionRequest.NONE && page.events().nonEmpty()) {
+            VersionExchange.Exported own =
+                    KryoCodec.get(codec.system()).versions().exchange().export();
+            hash = own.hash();
+            versions = request.versions() == VersionRequest.CONTENT ? own.bytes() : versions;
+        }
         Object reply = request.wantsOrigin()
-                ? new EventPageWithSender(page, setup.origin().get())
+                ? new EventPageWithSender(page, setup.origin().get(), hash, versions)
                 : page;
-        messages.tell(request.replyTo().unsafeUpcast(), reply, page.events().length());
+        messages.tell(request.replyTo().unsafeUpcast(), reply, page.events().length() + versions.length());
     }
 
     /**

@@ -43,4 +43,7 @@ public interface EventPageSource {
 
     /** Declares that only committed indexes are read, so that a replica without them is skipped. Call it before the first page. */
     default void expectCommitted() {}
+
+    /** Fetches the class versions that a remote replica has recorded, so that an {@link EventReader} can check its events. Call it before the first page. */
+    default void importClassVersions() {}
 }

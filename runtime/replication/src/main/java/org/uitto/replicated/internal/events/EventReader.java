@@ -8,6 +8,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.EntityAddressing;
@@ -48,7 +49,25 @@ public final class EventReader {
      * @throws IllegalStateException if an event cannot be deserialized with this system's classes
      */
     public List<Persisted> read(EventPage page, long firstIndex) {
-        return read(page, firstIndex, codec::logOmission);
+        return read(page, firstIndex, checking(codec::logOmission));
+    }
+
+    /** Returns a listener with which events are refused as in a rebuild, and which passes the skipped fields to {@code omissions}. */
+    public static VersionListener<Omission> checking(Consumer<Omission> omissions) {
+        return new VersionListener<>() {
+            @Override
+            public void accept(Omission omission) {
+                omissions.accept(omission);
+            }
+
+            @Override
+            public void onOtherVersion(String className, boolean isNewer) {}
+
+            @Override
+            public boolean mayBeUnconverted() {
+                return true;
+            }
+        };
     }
 
     /** Like {@link #read(EventPage, long)}. If {@code omissions} is a {@code VersionListener}, an event whose migration was removed is unreadable. */

@@ -19,6 +19,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
 import org.uitto.history.EventPage;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.schema.VersionExchange;
 import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.log.ProtocolVersion;
@@ -33,6 +35,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
+import org.uitto.replicated.internal.protocol.VersionRequest;
 
 /**
  * Reads committed events from the local replica, or else from any other that has them. Stays with a replica as long as
@@ -75,6 +78,7 @@ public final class LocalFirstEventPages implements EventPageSource {
 
     private volatile boolean requiresAllReplies;
     private volatile boolean expectsCommitted;
+    private volatile VersionRequest versions = VersionRequest.NONE;
 
     private volatile Optional<String> entityId = Optional.empty();
 
@@ -133,6 +137,11 @@ public final class LocalFirstEventPages implements EventPageSource {
     @Override
     public void expectCommitted() {
         expectsCommitted = true;
+    }
+
+    @Override
+    public void importClassVersions() {
+        versions = VersionRequest.HASH;
     }
 
     /** Queries the replicas one after the other. */
@@ -285,7 +294,7 @@ public final class LocalFirstEventPages implements EventPageSource {
         if (own.isPresent() && setup.ownContact().equals(Optional.of(contact))) {
             return AskPattern.<ReplicaInput, Object>ask(
                             own.get(),
-                            response -> request(index, response.narrow(), true),
+                            response -> request(index, response.narrow(), true, VersionRequest.NONE),
                             REQUEST_TIMEOUT,
                             setup.system().scheduler())
                     // Otherwise each page would get a new thread on machines with two cores or fewer.
@@ -304,18 +313,37 @@ public final class LocalFirstEventPages implements EventPageSource {
                         return ask(contact, index);
                     });
         }
+        return askRemote(replica, index, versions);
+    }
+
+    private CompletionStage<EventPageWithSender> askRemote(ActorSelection replica, long index, VersionRequest wanted) {
         return PatientAsk.<Object>ask(
                         setup.system(),
                         replica,
-                        response -> request(index, response.narrow(), hasFourthVersion.orElse(false)),
+                        response -> request(index, response.narrow(), hasFourthVersion.orElse(false), wanted),
                         REQUEST_TIMEOUT)
-                .thenApply(EventPageWithSender::of);
+                .thenApply(EventPageWithSender::of)
+                .thenCompose(
+                        reply -> reply.versionsHash() == 0 || importVersions(reply) || wanted == VersionRequest.CONTENT
+                                ? CompletableFuture.completedFuture(reply)
+                                : askRemote(replica, index, VersionRequest.CONTENT));
     }
 
-    private ReplicaInput request(long index, ActorRef<EventPage> replyTo, boolean canFilter) {
+    /** Returns whether this process now has the class versions of the sender. */
+    private boolean importVersions(EventPageWithSender reply) {
+        VersionExchange exchange = KryoCodec.get(setup.system()).versions().exchange();
+        if (reply.versions().nonEmpty()) {
+            exchange.importFrom(
+                    new VersionExchange.Exported(reply.versionsHash(), reply.versions()),
+                    setup.ownContact().isPresent());
+        }
+        return exchange.hasImported(reply.versionsHash());
+    }
+
+    private ReplicaInput request(long index, ActorRef<EventPage> replyTo, boolean canFilter, VersionRequest wanted) {
         return entityId.filter(id -> canFilter)
-                .<ReplicaInput>map(id -> new GetEntityEvents(index, id, replyTo))
-                .orElseGet(() -> new GetEvents(index, replyTo, true));
+                .<ReplicaInput>map(id -> new GetEntityEvents(index, id, replyTo, wanted))
+                .orElseGet(() -> new GetEvents(index, replyTo, true, wanted));
     }
 
     @Override

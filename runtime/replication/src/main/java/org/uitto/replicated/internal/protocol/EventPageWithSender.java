@@ -1,11 +1,21 @@
 package org.uitto.replicated.internal.protocol;
 
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.util.ByteString;
 import org.uitto.history.EventPage;
 
-/** A page of events together with its origin: the reply to a {@link ReplicaInput.GetEvents} that asks for both. */
-public record EventPageWithSender(EventPage page, EventPageSenderInfo origin)
+/**
+ * A page of events together with its origin: the reply to a {@link ReplicaInput.GetEvents} that asks for both.
+ *
+ * @param versionsHash identifies the class versions that the sender has recorded; 0 if there are none, or the reader has not asked
+ * @param versions empty without {@link VersionRequest#CONTENT}
+ */
+public record EventPageWithSender(EventPage page, EventPageSenderInfo origin, long versionsHash, ByteString versions)
         implements NoSerializationVerificationNeeded {
+    public EventPageWithSender(EventPage page, EventPageSenderInfo origin) {
+        this(page, origin, 0, ByteString.emptyByteString());
+    }
+
     /** Converts a reply, which is a plain page if the replica is of Uitto 0.2. */
     public static EventPageWithSender of(Object reply) {
         return reply instanceof EventPageWithSender sourced

@@ -280,15 +280,17 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * @param firstIndex the first log index to read
      * @param wantsOrigin whether {@code replyTo} also accepts a {@link EventPageWithSender}
      */
-    record GetEvents(long firstIndex, ActorRef<EventPage> replyTo, boolean wantsOrigin) implements ReplicaInput {
+    record GetEvents(long firstIndex, ActorRef<EventPage> replyTo, boolean wantsOrigin, VersionRequest versions)
+            implements ReplicaInput {
         /** Asks for a plain page, as Uitto 0.2 does. */
         public GetEvents(long firstIndex, ActorRef<EventPage> replyTo) {
-            this(firstIndex, replyTo, false);
+            this(firstIndex, replyTo, false, VersionRequest.NONE);
         }
     }
 
     /** Like {@link GetEvents} with its origin, but the page omits the events of other entities. Needs protocol version 4. */
-    record GetEntityEvents(long firstIndex, String entityId, ActorRef<EventPage> replyTo) implements ReplicaInput {
+    record GetEntityEvents(long firstIndex, String entityId, ActorRef<EventPage> replyTo, VersionRequest versions)
+            implements ReplicaInput {
         /** Throws an {@link IllegalArgumentException} if the index is invalid. */
         public GetEntityEvents {
             if (firstIndex < 1) {
@@ -298,7 +300,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
         }
 
         public GetEvents unfiltered() {
-            return new GetEvents(firstIndex, replyTo, true);
+            return new GetEvents(firstIndex, replyTo, true, versions);
         }
     }
 

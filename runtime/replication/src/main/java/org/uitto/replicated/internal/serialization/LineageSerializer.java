@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.serialization;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import org.apache.pekko.util.ByteString;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.Lineage;
@@ -12,6 +13,9 @@ import org.uitto.replicated.internal.protocol.EventPageWithSender;
 
 /** Writes and reads a lineage, and a page with its origin, as parts of messages. */
 final class LineageSerializer {
+    private static final int IS_UPGRADED = 1;
+    private static final int HAS_VERSIONS = 2;
+
     private LineageSerializer() {}
 
     static void write(Output output, Lineage lineage) {
@@ -29,12 +33,27 @@ final class LineageSerializer {
         sourced.page().write(output);
         write(output, sourced.origin().lineage());
         output.writeBoolean(sourced.origin().isCurrent());
-        output.writeBoolean(sourced.origin().isUpgraded());
+        boolean hasVersions = sourced.versionsHash() != 0;
+        output.writeByte((sourced.origin().isUpgraded() ? IS_UPGRADED : 0) | (hasVersions ? HAS_VERSIONS : 0));
+        if (hasVersions) {
+            output.writeLong(sourced.versionsHash());
+            output.writeVarInt(sourced.versions().length(), true);
+            output.writeBytes(sourced.versions().toArrayUnsafe());
+        }
     }
 
     static EventPageWithSender readPage(Input input, KryoLimits limits) {
-        return new EventPageWithSender(
-                EventPage.read(input),
-                new EventPageSenderInfo(read(input, limits), input.readBoolean(), input.readBoolean()));
+        EventPage page = EventPage.read(input);
+        Lineage lineage = read(input, limits);
+        boolean isCurrent = input.readBoolean();
+        int flags = input.readByte();
+        EventPageSenderInfo origin = new EventPageSenderInfo(lineage, isCurrent, (flags & IS_UPGRADED) != 0);
+        return (flags & HAS_VERSIONS) == 0
+                ? new EventPageWithSender(page, origin)
+                : new EventPageWithSender(
+                        page,
+                        origin,
+                        input.readLong(),
+                        ByteString.fromArrayUnsafe(input.readBytes(limits.readLength(input))));
     }
 }

@@ -241,23 +241,26 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 GetEvents.class,
                 GET_EVENTS,
                 (output, query) -> {
-                    PaddedNumber.writeWithFlag(output, query.firstIndex(), query.wantsOrigin());
+                    PaddedNumber.writeWithRequest(output, query.firstIndex(), query.wantsOrigin(), query.versions());
                     refs.writeRef(output, query.replyTo());
                 },
                 input -> {
                     PaddedNumber first = PaddedNumber.read(input);
-                    return new GetEvents(first.value(), refs.readRef(input), first.flag());
+                    return new GetEvents(first.value(), refs.readRef(input), first.flag(), first.request());
                 });
         messages.add(
                 ReplicaInput.GetEntityEvents.class,
                 GET_ENTITY_EVENTS,
                 (output, query) -> {
-                    output.writeVarLong(query.firstIndex(), true);
+                    PaddedNumber.writeWithRequest(output, query.firstIndex(), false, query.versions());
                     output.writeString(query.entityId());
                     refs.writeRef(output, query.replyTo());
                 },
-                input -> LogLayout.valid(() -> new ReplicaInput.GetEntityEvents(
-                        input.readVarLong(true), LogLayout.text(input), refs.readRef(input))));
+                input -> {
+                    PaddedNumber first = PaddedNumber.read(input);
+                    return LogLayout.valid(() -> new ReplicaInput.GetEntityEvents(
+                            first.value(), LogLayout.text(input), refs.readRef(input), first.request()));
+                });
         messages.add(
                 EventPageWithSender.class,
                 SOURCED_PAGE,

@@ -36,7 +36,9 @@ public final class GroupClasses {
     public synchronized void add(String nameOrManifest) {
         if (seen.add(nameOrManifest)) {
             find(NO_ID, nameOrManifest.replaceFirst("#.*", ""))
-                    .filter(type -> isOfApplication(type) && kryo.bindings().boundTo(type) != null)
+                    .filter(type -> isOfApplication(type)
+                            && !type.isEnum()
+                            && kryo.bindings().boundTo(type) != null)
                     .ifPresent(root -> ClassModel.reachable(List.of(root), GroupClasses::declaredBy)
                             .forEach(type -> names.add(type.getName())));
         }

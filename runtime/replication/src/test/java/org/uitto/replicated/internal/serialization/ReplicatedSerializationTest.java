@@ -91,6 +91,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ViewReport;
 import org.uitto.replicated.internal.protocol.StoredReply;
 import org.uitto.replicated.internal.protocol.TaggedStatus;
+import org.uitto.replicated.internal.protocol.VersionRequest;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -430,6 +431,11 @@ class ReplicatedSerializationTest {
                 read(144, "8080808000" + "0000" + lineage));
         check.golden(new ReadResults(List.of(), 9, Lineages.ORIGINAL), 161, "8900" + "00" + lineage);
         check.golden(page, 169, "0101000000" + lineage + "0100");
+        check.golden(
+                new EventPageWithSender(page.page(), page.origin(), -1, ByteString.fromInts(7)),
+                169,
+                "0101000000" + lineage + "0102" + "ff".repeat(8) + "0107");
+        check.golden(new GetEvents(1, ref(), true, VersionRequest.HASH), 163, "818000" + REF);
         check.truncations(leader);
         check.truncations(page);
     }

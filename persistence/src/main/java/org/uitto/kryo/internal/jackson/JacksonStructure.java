@@ -234,6 +234,8 @@ public final class JacksonStructure {
             for (JacksonObject named :
                     config.get("getSubtypeResolver").list("collectAndResolveSubtypesByTypeId", config, annotations)) {
                 named.find("getName")
+                        .filter(id -> base.isAssignableFrom(
+                                (Class<?>) named.get("getType").value()))
                         .ifPresent(id -> subtypes.putIfAbsent(
                                 "(" + property + id + ")",
                                 new Declared(mapper.get("constructType", named.get("getType")), true)));

@@ -228,6 +228,30 @@ class StateComparisonTest {
         NODES.forEach(node -> assertRejected(() -> readAt(node)));
     }
 
+    /** Code outside the classes of the behavior and the state may change with a release. */
+    @Tag("thorough")
+    @Test
+    void statesMustBeEqualOnlyWithinARelease() {
+        NODES.forEach(cluster::stop);
+        errors.putAll(Map.of("b", 10L, "c", 100L));
+        for (String node : NODES) {
+            extraSettings = "uitto.release = " + node;
+            startNode(node);
+        }
+        waitAtMost(TIMEOUT)
+                .during(Duration.ofSeconds(3))
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> assertEquals(List.of(5L, 55L, 505L), List.of(readAt("a"), readAt("b"), readAt("c"))));
+
+        for (String node : List.of("a", "b")) {
+            cluster.stop(node);
+            startNode(node);
+        }
+
+        awaitDispute();
+    }
+
     /** The first step of the runbook's procedure for states that all differ. */
     @Tag("thorough")
     @Test

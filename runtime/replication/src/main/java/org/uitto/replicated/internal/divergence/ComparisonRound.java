@@ -53,7 +53,14 @@ final class ComparisonRound {
     }
 
     private boolean differsFromAny(ChecksumReport report) {
-        return reports.values().stream().anyMatch(other -> differ(report.state(), other.state()));
+        return reports.values().stream().anyMatch(other -> diverge(report, other));
+    }
+
+    /** Returns whether two states of the same schema differ, which their releases may explain. */
+    boolean differsBetweenReleases() {
+        return reports.values().stream()
+                .anyMatch(one -> reports.values().stream()
+                        .anyMatch(other -> differ(one.state(), other.state()) && !diverge(one, other)));
     }
 
     /** Returns whether no two reported states differ. */
@@ -64,6 +71,11 @@ final class ComparisonRound {
     /** Returns whether all members have reported. */
     boolean isComplete() {
         return reports.keySet().containsAll(members.members().keySet());
+    }
+
+    /** A schema misses some code, such as the classes behind an interface. So only states of the same release must be equal. */
+    private static boolean diverge(ChecksumReport one, ChecksumReport other) {
+        return one.release().equals(other.release()) && differ(one.state(), other.state());
     }
 
     private static boolean differ(StateChecksum one, StateChecksum other) {
@@ -108,13 +120,13 @@ final class ComparisonRound {
     private Optional<ComparisonResult> result(ChecksumReport report, StateChecksum majorityState) {
         if (report.state().equals(majorityState)) {
             return Optional.of(new ComparisonResult(index, Verdict.ALIKE, List.of()));
-        } else if (!differ(report.state(), majorityState)) {
-            return Optional.empty(); // Different schemas are not comparable.
         }
         List<Participant> sources = reports.values().stream()
-                .filter(each -> each.state().equals(majorityState))
+                .filter(each -> each.state().equals(majorityState) && diverge(report, each))
                 .map(ChecksumReport::from)
                 .toList();
-        return Optional.of(new ComparisonResult(index, Verdict.DIFFERS, sources));
+        return sources.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ComparisonResult(index, Verdict.DIFFERS, sources));
     }
 }

@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +86,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private long seenNoOps;
     private boolean isComputing;
     private boolean hasLoggedFailure;
+    private boolean hasLoggedReleases;
 
     // Leader only. The term is 0 on other nodes.
     private long term;
@@ -345,10 +347,25 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         isComputing = true;
         long startNanos = budget.nowNanos();
         Executor executor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-        context.pipeToSelf(sample.checksum().thenApplyAsync(Supplier::get, executor), (checksum, failure) -> {
+        ActorSystem<?> system = context.getSystem();
+        CompletionStage<ChecksumComputed> result = sample.checksum()
+                .thenApplyAsync(
+                        task -> {
+                            StateChecksum state = task.get();
+                            long costNanos =
+                                    budget.nowNanos() - startNanos; // Excludes the class path, which is read only once.
+                            ChecksumReport report = new ChecksumReport(
+                                    self, sample.index(), state, Long.toHexString(ReleaseId.of(system)));
+                            return new ChecksumComputed(sample.proposer(), Optional.of(report), costNanos);
+                        },
+                        executor);
+        context.pipeToSelf(result, (computed, failure) -> {
             logSerializationFailure(failure);
-            return new Comparison(new ChecksumComputed(
-                    sample.index(), sample.proposer(), Optional.ofNullable(checksum), budget.nowNanos() - startNanos));
+            return new Comparison(
+                    computed != null
+                            ? computed
+                            : new ChecksumComputed(
+                                    sample.proposer(), Optional.empty(), budget.nowNanos() - startNanos));
         });
     }
 
@@ -371,8 +388,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         long costNanos = schedule.estimateCost(computed.costNanos());
         budget.spend(costNanos);
         schedule.recordCost(costNanos, budget.nowNanos());
-        computed.state().ifPresent(state -> {
-            ChecksumReport report = new ChecksumReport(self, computed.index(), state);
+        computed.report().ifPresent(report -> {
             if (computed.proposer().equals(self)) {
                 onChecksumReport(report);
             } else {
@@ -412,6 +428,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         ComparisonRound open = round;
         if (open != null && report.index() == open.index()) {
             open.add(report);
+            logDifferenceBetweenReleases(open);
             sendVerdicts(open, open.isComplete());
             if (open.isDisputed() && !open.isComplete()) {
                 sendLater(REPORT_TIMEOUT, new RoundTimeout(open.index()));
@@ -424,6 +441,17 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             earlyReports.removeIf(
                     other -> other.from().node().equals(report.from().node()));
             earlyReports.add(report);
+        }
+    }
+
+    private void logDifferenceBetweenReleases(ComparisonRound open) {
+        if (!hasLoggedReleases && open.differsBetweenReleases()) {
+            hasLoggedReleases = true;
+            context.getLog()
+                    .warn(
+                            "The states of {} differ between nodes that run different releases of the application. They are compared again"
+                                    + " when those run the same release. If the class paths of your nodes always differ, set uitto.release; see docs/operate/releases.md.",
+                            check.group().value());
         }
     }
 

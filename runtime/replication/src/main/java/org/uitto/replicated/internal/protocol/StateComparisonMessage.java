@@ -71,8 +71,16 @@ public sealed interface StateComparisonMessage {
      */
     record Participant(NodeId node, String contact) {}
 
-    /** Reports the checksum of the state at {@code index} to the proposer of that comparison. */
-    record ChecksumReport(Participant from, long index, StateChecksum state) implements Remote {
+    /**
+     * Reports the checksum of the state at {@code index} to the proposer of that comparison.
+     *
+     * @param release identifies the sender's release of the application; empty in a {@link ViewReport}, and before Uitto 0.6
+     */
+    record ChecksumReport(Participant from, long index, StateChecksum state, String release) implements Remote {
+        public ChecksumReport(Participant from, long index, StateChecksum state) {
+            this(from, index, state, "");
+        }
+
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
             comparison.onChecksumReport(this);
@@ -151,10 +159,10 @@ public sealed interface StateComparisonMessage {
      * This replica has computed the checksum of its own state.
      *
      * @param proposer the proposer of the comparison
-     * @param state empty if the state could not be serialized
+     * @param report empty if the state could not be serialized
      * @param costNanos the time that the computation took
      */
-    record ChecksumComputed(long index, Participant proposer, Optional<StateChecksum> state, long costNanos)
+    record ChecksumComputed(Participant proposer, Optional<ChecksumReport> report, long costNanos)
             implements StateComparisonMessage {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {

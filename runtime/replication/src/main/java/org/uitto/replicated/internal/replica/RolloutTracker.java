@@ -1,13 +1,11 @@
 package org.uitto.replicated.internal.replica;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -19,6 +17,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
+import org.uitto.replicated.internal.divergence.ReleaseId;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
@@ -225,11 +224,6 @@ final class RolloutTracker {
                     .warn(
                             "The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/operate/releases.md.");
         }
-        String text = name.isEmpty()
-                ? bindings.describeSetup(true)
-                        .or(() -> bindings.describeSetup(false))
-                        .orElseThrow()
-                : name;
-        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+        return ReleaseId.of(system);
     }
 }

@@ -104,14 +104,16 @@ public final class StateComparisonCodec {
         writeParticipant(output, report.from());
         output.writeVarLong(report.index(), true);
         output.writeString(report.state().checksum());
-        output.writeString(report.state().schema());
+        // Uitto 0.5 takes the release for a part of the schema, so it does not compare these states either.
+        output.writeString(report.state().schema() + (report.release().isEmpty() ? "" : "@" + report.release()));
     }
 
     private static ChecksumReport readReport(Input input) {
-        return new ChecksumReport(
-                readParticipant(input),
-                input.readVarLong(true),
-                new StateChecksum(LogLayout.text(input), LogLayout.text(input)));
+        Participant from = readParticipant(input);
+        long index = input.readVarLong(true);
+        String checksum = LogLayout.text(input);
+        String[] code = LogLayout.text(input).split("@", 2);
+        return new ChecksumReport(from, index, new StateChecksum(checksum, code[0]), code.length > 1 ? code[1] : "");
     }
 
     private static List<Participant> readSources(Input input, KryoLimits limits) {

@@ -121,6 +121,35 @@ class ComparisonRoundTest {
         assertEquals(Map.of("a", Verdict.ALIKE, "b", Verdict.ALIKE), verdictsByNode(round, true));
     }
 
+    private static void reportOfRelease(ComparisonRound round, String node, String checksum, String release) {
+        round.add(new ChecksumReport(at(node), INDEX, new StateChecksum(checksum, "v1"), release));
+    }
+
+    @Test
+    void aDifferenceBetweenReleasesIsNoDivergence() {
+        ComparisonRound round = among("a", "b", "c");
+        reportOfRelease(round, "a", "1", "old");
+        reportOfRelease(round, "b", "2", "new");
+        assertEquals(Map.of(), verdictsByNode(round, true));
+        assertTrue(round.differsBetweenReleases());
+
+        reportOfRelease(round, "c", "2", "new");
+
+        assertEquals(Map.of("b", Verdict.ALIKE, "c", Verdict.ALIKE), verdictsByNode(round, true));
+    }
+
+    @Test
+    void equalStatesOfTwoReleasesFormAMajority() {
+        ComparisonRound round = among("a", "b", "c");
+        reportOfRelease(round, "a", "1", "old");
+        reportOfRelease(round, "b", "1", "new");
+        reportOfRelease(round, "c", "2", "new");
+
+        assertEquals(
+                new ComparisonResult(INDEX, Verdict.DIFFERS, List.of(at("b"))),
+                round.verdicts(true).get(at("c")));
+    }
+
     @Test
     void twoVersionsWithoutAMajorityAreNoDispute() {
         ComparisonRound round = among("a", "b", "c");

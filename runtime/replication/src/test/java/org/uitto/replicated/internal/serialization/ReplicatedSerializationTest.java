@@ -366,6 +366,10 @@ class ReplicatedSerializationTest {
                         162,
                         "01" + here + "ac02" + "61e2" + "63e4"),
                 Arguments.of(
+                        new Comparison(new ChecksumReport(HERE, 300, new StateChecksum("ab", "cd"), "e")),
+                        162,
+                        "01" + here + "ac02" + "61e2" + "636440e5"),
+                Arguments.of(
                         new Comparison(new ComparisonResult(300, Verdict.DIFFERS, List.of(HERE))),
                         162,
                         "02" + "ac02" + "444946464552d3" + "01" + here),

@@ -19,6 +19,7 @@ import org.uitto.kryo.internal.schema.ClassFacts;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ConstantNames;
 import org.uitto.kryo.internal.schema.RegisteredType;
+import org.uitto.kryo.internal.schema.VersionExchange;
 
 /**
  * Serializes an enum constant by name. Kryo's default is the ordinal, which silently changes its meaning when a
@@ -34,6 +35,10 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
     private final ReadContext context;
     private final ReadPlanCache plans;
     private final ClassFacts facts;
+    private final VersionExchange exchange;
+
+    /** The facts that the latest constant was checked against. An event stream may have more than a replica. */
+    private ClassFacts visibleFacts;
 
     /** The error for each constant that has reused a name and has lost the annotation for that, according to {@link #latestFacts}. */
     private final Map<String, String> ambiguous = new HashMap<>();
@@ -54,6 +59,8 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
         this.id = kryo.schemas().idOf(type);
         this.names = namesOf(type);
         this.facts = kryo.schemas().versions().facts();
+        this.exchange = kryo.schemas().versions().exchange();
+        this.visibleFacts = facts;
         this.collector = kryo.collector();
         this.context = kryo.readContext();
         ClassSchema schema = kryo.schemas().local(type, ClassSchema.Form.CONSTANT, List.of());
@@ -110,6 +117,7 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
 
     @Override
     public void write(Kryo kryo, Output output, E constant) {
+        useFacts(facts);
         requireUnambiguous(constant.name());
         collector.collect(handle);
         output.writeString(constant.name());
@@ -123,6 +131,7 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
             resolved.clear();
         }
         String name = String.valueOf(input.readString());
+        useFacts(exchange.visibleTo(context.versionListener()).facts());
         requireUnambiguous(name);
         E constant = (plan == null ? byName : resolved).get(name);
         if (constant == null) {
@@ -151,7 +160,7 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
         } else if (names.successorsOf(name).isEmpty()) {
             facts.addForStoredData(ClassFacts.Kind.UNIQUE_CONSTANT, id + " " + name);
             return writer;
-        } else if (facts.has(ClassFacts.Kind.UNIQUE_CONSTANT, id + " " + name)) {
+        } else if (visibleFacts.has(ClassFacts.Kind.UNIQUE_CONSTANT, id + " " + name)) {
             throw new KryoException(
                     "The constant " + name + " of " + type.getName()
                             + " was stored before Uitto 0.6, so its name cannot be reused. Give the new constant another name.");
@@ -167,12 +176,21 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
         return names;
     }
 
+    private void useFacts(ClassFacts visible) {
+        if (visible != visibleFacts) {
+            visibleFacts = visible;
+            latestFacts = List.of();
+            ambiguous.clear();
+            resolved.clear();
+        }
+    }
+
     /** Without the annotation, new values would look like those from before the rename, so they are not written either. */
     private void requireUnambiguous(String name) {
-        List<String> known = facts.known();
+        List<String> known = visibleFacts.known();
         if (known != latestFacts) {
             latestFacts = known;
-            for (String fact : facts.find(ClassFacts.Kind.REUSED_CONSTANT, id + " ")) {
+            for (String fact : visibleFacts.find(ClassFacts.Kind.REUSED_CONSTANT, id + " ")) {
                 String[] words = fact.split(" ", 2);
                 ConstantNames earlier = new ConstantNames(Map.of(words[1], List.of(words[0])));
                 if (names.lostRename(words[0], earlier).isPresent()) {

@@ -44,6 +44,7 @@ final class MigrationObserver {
     private final Set<Change> examined = new HashSet<>();
 
     private @Nullable ClassSchema latestSchema;
+    private @Nullable ClassVersions latestVersions;
     private int latestCount;
     private boolean hasWarned;
     private List<Reading> earlier = List.of();
@@ -93,10 +94,12 @@ final class MigrationObserver {
     }
 
     private void check(Record record, Object[] values, ClassSchema written, List<FieldSchema> dropped) {
-        if (written != latestSchema || versions.count() != latestCount) {
+        ClassVersions visible = versions.exchange().visibleTo(kryo.readContext().versionListener());
+        if (written != latestSchema || visible != latestVersions || visible.count() != latestCount) {
             latestSchema = written;
-            latestCount = versions.count();
-            earlier = versions.migrationsOfValues(written);
+            latestVersions = visible;
+            latestCount = visible.count();
+            earlier = visible.migrationsOfValues(written);
         }
         // Commands that arrive directly have no such listener.
         for (int i = 0; i < earlier.size() && kryo.readContext().versionListener() != null; i++) {
@@ -132,7 +135,7 @@ final class MigrationObserver {
             if (listener != null
                     && listener.mayBeUnconverted()
                     && own.removed().contains(field.name())
-                    && versions.isMigrationInput(Reading.keyOf(written), field.name())
+                    && versions.exchange().visibleTo(listener).isMigrationInput(Reading.keyOf(written), field.name())
                     && !kryo.schemas().isRemovedWithoutMigration(own.id(), field.name())) {
                 throw new KryoException("In an earlier release, the constructor of " + type.getName()
                         + " has changed such data. " + ClassVersions.remedy(field.name()));

@@ -20,6 +20,7 @@ final class ReadPlanCache {
     private @Nullable ClassSchema latestSchema;
     private @Nullable SchemaFieldMapping latest;
     private boolean isOtherVersion;
+    private @Nullable ClassVersions checkedVersions;
     private int checkedVersionCount;
 
     ReadPlanCache(
@@ -83,13 +84,17 @@ final class ReadPlanCache {
 
     /** A reader that does not use the value, such as an erasure, has no listener for versions, and must be able to read any age. */
     private void requireMigration() {
-        int count = registry.versions().count();
-        if (count != checkedVersionCount && latestSchema != null && context.versionListener() != null) {
+        ClassVersions visible = registry.versions().exchange().visibleTo(context.versionListener());
+        int count = visible.count();
+        if ((count != checkedVersionCount || visible != checkedVersions)
+                && latestSchema != null
+                && context.versionListener() != null) {
             try {
-                ClassShapes.of(List.of(latestSchema)).requireMigrations(registry.versions());
+                ClassShapes.of(List.of(latestSchema)).requireMigrations(visible);
             } catch (UnreadableBytesException e) {
                 throw new KryoException(e.getMessage());
             }
+            checkedVersions = visible;
             checkedVersionCount = count;
         }
     }

@@ -186,7 +186,7 @@ public final class SerializerBindings {
                         stored,
                         serializer,
                         writer,
-                        listener.mayBeUnconverted(),
+                        listener,
                         skipped -> listener.accept(omissionOf(skipped)));
         if (refusal.isPresent()) {
             throw new UnreadableBytesException(refusal.get(), null);

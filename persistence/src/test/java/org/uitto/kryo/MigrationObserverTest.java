@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.schema.VersionListener;
 
 /** Reads stored values with the releases before, during and after a migration. */
 @SuppressWarnings("NullAway") // Fields that are not used yet are null.
@@ -228,6 +229,40 @@ final class MigrationObserverTest {
         assertEquals(Reusing.OPEN, read(old, release(Reusing.class)));
         assertEquals(Plain.OPEN, read(old, plain));
         assertRefused(old, after(plain, Reusing.class), "Give the new constant another name");
+    }
+
+    @Test
+    void whatAMemberImportsAppliesToItsStreamsButNotToItsReplicas() throws Exception {
+        assertOnlyStreamsRefuse(new Euros(5), Filling.class, new Cents(0), "Restore the field euros");
+        assertOnlyStreamsRefuse(new Added(5, 0), Filling.class, new Cents(0), "Restore the field euros");
+        assertOnlyStreamsRefuse(Plain.OPEN, Reusing.class, Unannotated.OPEN, "Keep @Formerly");
+    }
+
+    private void assertOnlyStreamsRefuse(Object written, Class<?> migrating, Object unmigrated, String remedy)
+            throws Exception {
+        StoredValue old = StoredValue.of(release(written.getClass()).rest(written));
+        KryoCodec peer = release(migrating);
+        read(old, peer);
+        KryoCodec member = release(unmigrated.getClass());
+        member.versions().exchange().importFrom(peer.versions().exchange().export(), true);
+        VersionListener<Omission> stream = new VersionListener<>() {
+            @Override
+            public void accept(Omission omission) {}
+
+            @Override
+            public void onOtherVersion(String className, boolean isNewer) {}
+
+            @Override
+            public boolean usesImportedVersions() {
+                return true;
+            }
+        };
+
+        for (int i = 0; i < 2; i++) { // Both readers use the same serializers, which cache their checks.
+            assertEquals(unmigrated, read(old, member));
+            String error = "" + assertThrows(KryoSerializationException.class, () -> old.value(member, stream));
+            assertTrue(error.contains(remedy), error);
+        }
     }
 
     private static Object read(StoredValue value, KryoCodec codec) throws KryoSerializationException {

@@ -174,12 +174,38 @@ class JacksonReleasesTest {
         assertTrue(error.contains("Account.credit no longer exists"), error);
     }
 
+    @Test
+    void aStreamOnAMemberWithoutAReplicaRefusesAnEventWhoseMigrationWasRemoved() {
+        String migrating = "record Account(long credit, long cents) { Account { cents = 100 * credit; } }";
+        startWithCredit();
+        List.of("a", "b", "c").forEach(cluster::stop);
+        List.of("a", "b").forEach(node -> deploy(node, migrating));
+        for (String node : List.of("a", "b")) {
+            waitAtMost(TIMEOUT).until(KryoCodec.get(cluster.system(node)).versions()::hasUndeclaredMigration);
+        }
+
+        assertTrue(streamOnMember(migrating).contains("cents=50000"));
+        String error = ""
+                + assertThrows(
+                        CompletionException.class,
+                        () -> streamOnMember("@Removed(\"credit\") record Account(long cents) {}"));
+        assertTrue(error.contains("Restore the field credit"), error);
+    }
+
+    private String streamOnMember(String source) {
+        cluster.stop("c");
+        return streamOn(startNode("c", compile(source)));
+    }
+
     private String streamOnClient(String source) {
         cluster.stop("client");
-        ActorSystem<Void> client = withClass(compile(source), () -> cluster.startClient("client"));
-        return Events.of(client)
+        return streamOn(withClass(compile(source), () -> cluster.startClient("client")));
+    }
+
+    private static String streamOn(ActorSystem<Void> system) {
+        return Events.of(system)
                 .currentEventsBySlices(KEY, 0, 1023, EventOffset.NONE)
-                .runWith(Sink.seq(), client)
+                .runWith(Sink.seq(), system)
                 .toCompletableFuture()
                 .join()
                 .toString();
@@ -320,13 +346,17 @@ class JacksonReleasesTest {
         assertEquals("Account[credit=500]", readFromCanary());
     }
 
-    private void deploy(String node, String source) {
-        cluster.stop(node);
-        Class<?> type = compile(source);
-        ActorSystem<Void> system = withClass(type, () -> cluster.startNode(node, """
+    private ActorSystem<Void> startNode(String node, Class<?> type) {
+        return withClass(type, () -> cluster.startNode(node, """
         uitto.journal { directory = "%1$s/journal", segment-size = 1 MiB, reserve = 1 MiB }
         uitto.snapshot-store.directory = "%1$s/snapshots"
         """.formatted(folder.resolve(node))));
+    }
+
+    private void deploy(String node, String source) {
+        cluster.stop(node);
+        Class<?> type = compile(source);
+        ActorSystem<Void> system = startNode(node, type);
         ClusterSharding.get(system).init(Entity.of(KEY, context -> new ReplicatedBehavior<Put, Object, Object>() {
             @Override
             protected Object emptyState() {

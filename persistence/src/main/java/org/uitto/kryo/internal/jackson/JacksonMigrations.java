@@ -74,9 +74,10 @@ public final class JacksonMigrations {
         if (isMigrated) {
             versions.addMigratedManifest(manifest);
         }
+        ClassVersions visible = versions.exchange().visibleTo(listener);
         boolean comparesProperties = isMigrated
                 ? sampleCounts.getOrDefault(manifest, 0) < MAX_SAMPLES
-                : hasSameSerializer && versions.wasMigrated(manifest);
+                : hasSameSerializer && visible.wasMigrated(manifest);
         if (comparesProperties && JacksonMapper.isUsedBy(stored.serializer) && JacksonMapper.isUsedBy(own.serializer)) {
             JacksonProperties before =
                     JacksonProperties.of(stored.serializer, bytes).orElseThrow();
@@ -84,7 +85,7 @@ public final class JacksonMigrations {
                     JacksonProperties.of(own.serializer, writer.apply(value)).orElseThrow();
             // Without the migration, new values get the old manifest again. Only their properties tell them apart.
             Optional<String> unmigrated = before.namesNotSharedWith(after).stream()
-                    .filter(name -> !isMigrated && versions.wasMigrated(manifest, name))
+                    .filter(name -> !isMigrated && visible.wasMigrated(manifest, name))
                     .findFirst();
             if (unmigrated.isPresent()) {
                 return unmigrated;

@@ -17,6 +17,7 @@ import org.uitto.kryo.internal.jackson.JacksonDifferences.Difference;
 import org.uitto.kryo.internal.jackson.JacksonDifferences.Kind;
 import org.uitto.kryo.internal.schema.ClassFacts;
 import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * Records the structure of each Jackson class among the {@link ClassFacts}, and checks stored values against the structures that other releases
@@ -177,7 +178,7 @@ public final class JacksonVersionCheck {
             JacksonMigrations.Format stored,
             Serializer own,
             Function<Object, byte[]> writer,
-            boolean mayBeUnconverted,
+            VersionListener<?> listener,
             Consumer<Skipped> skipped) {
         LocalClass local = classOf(own, value).orElse(null);
         if (local == null
@@ -207,9 +208,9 @@ public final class JacksonVersionCheck {
                 .map(local::skipped)
                 .forEach(skipped);
         return found.stream()
-                .filter(each -> mayBeUnconverted
+                .filter(each -> listener.mayBeUnconverted()
                         && each.kind() == Kind.REMOVED
-                        && versions.isMigrationInput(local.manifest, each.property()))
+                        && versions.exchange().visibleTo(listener).isMigrationInput(local.manifest, each.property()))
                 .findFirst()
                 .map(each -> "In an earlier release, the code of " + local.type.getName() + " has changed such data. "
                         + ClassVersions.remedy(each.property()));

@@ -408,9 +408,8 @@ public final class ClassVersions {
         return readings.size() + migratedManifests.size() + facts.known().size();
     }
 
-    void restoreLogged(byte[] bytes) {
-        new ClassVersions(registry)
-                .restore(bytes).stream().filter(ClassFacts::isLogged).forEach(facts::restore);
+    ClassVersions newEmpty() {
+        return new ClassVersions(registry);
     }
 
     /** Adds a result of {@code toBytes}, and returns its facts. */

@@ -1,9 +1,11 @@
 package org.uitto.kryo.internal.schema;
 
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /** Passes the {@link ClassVersions} of a replica to the readers of its events in other processes. Thread-safe. */
 public final class VersionExchange {
@@ -14,6 +16,12 @@ public final class VersionExchange {
     private final Set<Long> imported = ConcurrentHashMap.newKeySet();
     private Exported latest = new Exported(0, ByteString.emptyByteString());
     private int latestSize;
+
+    /** A member's own versions together with the imported ones; null until its first import. */
+    private volatile @Nullable ClassVersions combined;
+
+    /** The size of its own versions when they were last added to {@link #combined}. */
+    private volatile int combinedOwnSize;
 
     VersionExchange(ClassVersions versions) {
         this.versions = versions;
@@ -34,13 +42,31 @@ public final class VersionExchange {
         return imported.contains(hash);
     }
 
-    /** Adds the versions of another process. A member takes only {@linkplain ClassFacts#isLogged those that a leader would log}. */
-    public void importFrom(Exported other, boolean isMember) {
+    /** Adds the versions of another process. A member's replicas get only {@linkplain ClassFacts#isLogged those that a leader would log}. */
+    public synchronized void importFrom(Exported other, boolean isMember) {
         if (isMember) {
-            versions.restoreLogged(other.bytes.toArray());
+            ClassVersions all = Objects.requireNonNullElseGet(combined, versions::newEmpty);
+            all.restore(other.bytes.toArray()).stream()
+                    .filter(ClassFacts::isLogged)
+                    .forEach(versions.facts()::restore);
+            combined = all;
         } else {
             versions.restore(other.bytes.toArray());
         }
         imported.add(other.hash);
+    }
+
+    /** Returns the versions that a reader with this listener checks its data against. Nothing must be recorded in the result. */
+    public ClassVersions visibleTo(@Nullable VersionListener<?> listener) {
+        ClassVersions all = combined;
+        if (all == null || listener == null || !listener.usesImportedVersions()) {
+            return versions;
+        }
+        int size = versions.size();
+        if (size != combinedOwnSize) {
+            all.restore(versions.toBytes());
+            combinedOwnSize = size;
+        }
+        return all;
     }
 }

@@ -24,4 +24,9 @@ public interface VersionListener<Skipped> extends Consumer<Skipped> {
     default boolean mayBeUnconverted() {
         return false;
     }
+
+    /** Returns whether the data is also checked against {@linkplain VersionExchange#visibleTo what other members have recorded}. */
+    default boolean usesImportedVersions() {
+        return false;
+    }
 }

@@ -67,6 +67,11 @@ public final class EventReader {
             public boolean mayBeUnconverted() {
                 return true;
             }
+
+            @Override
+            public boolean usesImportedVersions() {
+                return true;
+            }
         };
     }
 

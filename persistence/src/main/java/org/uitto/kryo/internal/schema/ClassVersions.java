@@ -43,6 +43,7 @@ public final class ClassVersions {
     private final ClassFacts facts = new ClassFacts();
     private final VersionExchange exchange = new VersionExchange(this);
     private final Set<String> observedInputs = ConcurrentHashMap.newKeySet();
+    private final Set<Reading> rolledBack = ConcurrentHashMap.newKeySet();
     private final Set<Reading> readings = new CopyOnWriteArraySet<>();
 
     /** The readings that release 0.4 has already ignored. Their values stay readable, but are not rewritten. */
@@ -310,7 +311,7 @@ public final class ClassVersions {
                 .filter(field -> reading.outputs().contains(field.name()))
                 .toList();
         Optional<FieldSchema> unfilled = targets.stream()
-                .filter(field -> isNoLongerFilled(field, reading, own))
+                .filter(field -> isNoLongerFilled(field, reading, own) && !acceptsRollback(reading, own))
                 .findFirst();
         Optional<FieldSchema> source = reading.written().parts().stream()
                 .filter(field -> (unfilled.isPresent() || !has(own, field)) && reading.hasInput(field))
@@ -327,6 +328,21 @@ public final class ClassVersions {
                 + ", which an earlier release may have filled from "
                 + source.get().name()
                 + ". " + remedy(source.get().name()));
+    }
+
+    /** A release that removes a migration keeps its declared version, so a lower one means a rollback. Logs that once. */
+    private boolean acceptsRollback(Reading reading, ClassSchema own) {
+        boolean isRollback = own.version() < reading.reader().version();
+        if (isRollback && rolledBack.add(reading)) {
+            LoggerFactory.getLogger(ClassVersions.class)
+                    .warn(
+                            "Version {} of {} has filled {}, but this release has version {}, and reads defaults in older data. Unless this is a rollback, restore that code and its @SchemaVersion.",
+                            reading.reader().version(),
+                            registry.nameOf(own.id()),
+                            reading.outputs(),
+                            own.version());
+        }
+        return isRollback;
     }
 
     /** Returns what to do about data that still needs a migration from the field {@code source}. */

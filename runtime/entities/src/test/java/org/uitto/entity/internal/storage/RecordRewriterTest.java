@@ -41,6 +41,7 @@ import org.uitto.kryo.NotMigrated;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.SchemaVersion;
 import org.uitto.kryo.internal.schema.VersionDifferences;
 import org.uitto.store.internal.KeyValueStore;
 import org.uitto.store.internal.StoreFile;
@@ -71,6 +72,19 @@ class RecordRewriterTest {
     record Unrelated(String money) {}
 
     record Unfilled(long cents, String money) {}
+
+    @SchemaVersion(2)
+    record Declared(long cents, String money) {
+        Declared {
+            money = money == null ? cents + " ct" : money;
+        }
+    }
+
+    @SchemaVersion(2)
+    record DeclaredUnfilled(long cents, String money) {}
+
+    @NotMigrated("cents")
+    record RolledBack(long cents, String money) {}
 
     record Renamed(@Formerly("cents") long price, String money) {}
 
@@ -383,6 +397,22 @@ class RecordRewriterTest {
 
         assertEquals(new Unfilled(0, "0 ct"), third.record(0).state(third.kryo));
         assertFails(third, COUNT - 1, "Restore the field cents and that code");
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // The field is not used.
+    void theRollbackOfAMigrationReadsDataThatPrecedesItsField() throws Exception {
+        Release first = kryo(First.class).writing(First::new);
+        Release declared = kryo(Declared.class).opening(first);
+        declared.assertStates(id -> new Declared(id, id + " ct"));
+        Release undeclared = kryo(Second.class).opening(first);
+        undeclared.assertStates(id -> new Second(id, id + " ct"));
+
+        kryo(Unfilled.class).openingSnapshotOf(declared).assertStates(id -> new Unfilled(id, null));
+        kryo(RolledBack.class).openingSnapshotOf(undeclared).assertStates(id -> new RolledBack(id, null));
+        for (Class<?> removal : List.of(DeclaredUnfilled.class, Third.class)) {
+            assertFails(kryo(removal).openingSnapshotOf(declared), 1, "Restore the field cents and that code");
+        }
     }
 
     @Test

@@ -59,7 +59,6 @@ public final class Release {
     Release(Program program, Set<Edit> edits) {
         this.program = program;
         this.edits = new TreeSet<>(edits);
-        int declared = program.has(Feature.DECLARED_VERSIONS) ? 2 : 0;
         this.loader = new ReleaseClassLoader(
                 this,
                 Map.of(
@@ -68,8 +67,7 @@ public final class Release {
                         "Count",
                         version(Edit.WIDEN_TO_LONG, Edit.WIDEN_TO_BOXED),
                         "Sum",
-                        version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION)
-                                + (has(Edit.FILL_FIELD) ? declared : 0),
+                        sumVersion(),
                         "Alarm",
                         version(Edit.REMOVE_JDK_FIELD),
                         "Last",
@@ -89,6 +87,14 @@ public final class Release {
             throw new LinkageError("The state of release " + this + " cannot be loaded", e);
         }
         this.emptyState = state(List.of(), 0, 0, Entry.NONE);
+    }
+
+    private int sumVersion() {
+        int version = version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION);
+        if (program.has(Feature.DECLARED_VERSIONS)) {
+            return has(Edit.FILL_FIELD) ? version + 2 : version;
+        }
+        return version == 2 && !program.has(Feature.JACKSON) ? 7 : version;
     }
 
     static Release of(ActorSystem<?> system) {

@@ -8,6 +8,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.Formerly;
+import org.uitto.kryo.NotMigrated;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.SchemaVersion;
 import org.uitto.laboratory.simulate.program.Values.Entry;
@@ -316,6 +317,18 @@ public record VersionedState(
 
         long sum() {
             return -negated;
+        }
+    }
+
+    /** Like {@link Sum2}, with the annotation that the rollback of an undeclared migration needs. */
+    @NotMigrated("value")
+    record Sum7(long value, long negated) {
+        static Sum7 of(long value) {
+            return new Sum7(value, 0);
+        }
+
+        long sum() {
+            return value;
         }
     }
 

@@ -1,6 +1,7 @@
 package org.uitto.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
@@ -132,7 +133,7 @@ class MovedHistoryTest {
 
     /** The runbook's procedure for a change that waits for events that only a lost member may have. */
     @Test
-    void aChangeThatWaitsForALostMemberIsCancelledAndRepeated() throws Exception {
+    void aChangeThatWaitsForALostMemberIsCompletedInTwoSteps() throws Exception {
         cluster.close();
         cluster = new LoopbackCluster(SHARED, "a", "b", "c", "d").withJoining("d");
         Operations first = start("a", settings("a", "log"));
@@ -159,9 +160,10 @@ class MovedHistoryTest {
                                 NAME, none.replacing(lost, added, address), Duration.ofSeconds(3))),
                         outcome -> outcome.reason().contains("event history"));
 
-        for (MembershipChange step : List.of(none.removing(added), none.removing(lost), none.adding(added, address))) {
+        for (MembershipChange step : List.of(none.removing(added), none.adding(added, address))) {
             MembershipOutcome outcome = joined(operations.changeMembers(NAME, step, PATIENCE));
             assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
+            assertFalse(outcome.configuration().orElseThrow().isMember(lost), outcome::toString);
         }
 
         cluster.stop("b");

@@ -60,7 +60,7 @@ class SimulateCommandTest {
         JsonNode result = JSON.readTree(CommandRun.of("simulate", "--entities", "--seeds", "4", "--json")
                 .out());
 
-        assertEquals("ok", result.get("verdict").asText());
+        assertEquals("ok", result.get("verdict").asText(), result::toString);
         assertTrue(result.get("faults").get("OPERATION: MOVE").asInt() > 0, result::toString);
     }
 

@@ -194,19 +194,22 @@ public final class RebuildClient {
 
     private <R extends Response> CompletionStage<R> poll(Supplier<CompletionStage<R>> request) {
         CompletableFuture<R> result = new CompletableFuture<>();
-        poll(request, MIN_DELAY_MILLIS, result);
+        poll(request, MIN_DELAY_MILLIS, false, result);
         return result;
     }
 
+    /** Polls write no entries, so their session can expire during a long replay. A pending request is idempotent, and is then repeated. */
     private <R extends Response> void poll(
-            Supplier<CompletionStage<R>> request, long delayMillis, CompletableFuture<R> result) {
+            Supplier<CompletionStage<R>> request, long delayMillis, boolean wasPending, CompletableFuture<R> result) {
         request.get().whenComplete((reply, failure) -> {
             if (failure == null
                     ? reply.status() == Status.PENDING
-                    : failure instanceof ReplicationException.Overloaded) {
+                    : failure instanceof ReplicationException.Overloaded
+                            || (wasPending
+                                    && StageFailures.causeOf(failure) instanceof ReplicationException.UnknownOutcome)) {
                 node.schedule(
                         Duration.ofMillis(delayMillis),
-                        () -> poll(request, Math.min(MAX_DELAY_MILLIS, delayMillis * 3 / 2), result));
+                        () -> poll(request, Math.min(MAX_DELAY_MILLIS, delayMillis * 3 / 2), failure == null, result));
             } else if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (reply.status() == Status.UNAVAILABLE) {

@@ -596,11 +596,11 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.children="append">
+                <!-- InvalidBlockTag rejects the standard tag @hidden, and has no option to allow a tag. In the API, the doclint of
+                     the profile "release" finds invalid tags. -->
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <!-- InvalidBlockTag rejects the standard tag @hidden, and has no option to allow a tag. In the API, the doclint of
-                     the profile "release" finds invalid tags. -->
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-test-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN -Xep:EffectivelyPrivate:OFF -Xep:InvalidBlockTag:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>

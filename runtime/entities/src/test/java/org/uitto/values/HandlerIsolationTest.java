@@ -217,24 +217,10 @@ class HandlerIsolationTest {
 
     @Test
     void aViewThatAppearsLateInAStateThatIsChangedInPlaceIsFound() {
-        AtomicReference<Consumer<Room>> change = new AtomicReference<>(room -> room.guests.add("anna"));
-        HandlerRunner<String, String, Hotel> runner = runner(
-                MutableStateCopier.exact(null),
-                Hotel::new,
-                (state, command) -> {},
-                hotel -> Objects.requireNonNull(change.get()).accept(hotel.rooms.get(299)));
-        Hotel hotel = runner.own(runner.newLife());
-        for (int i = 0; i < 20; i++) {
-            handle(runner, hotel, "join");
-        }
+        String message = rejectionAfterLateView(
+                Hotel::new, hotel -> hotel.rooms.get(299).open(), hotel -> hotel.rooms.get(299).guests);
 
-        change.set(Room::open);
-        handle(runner, hotel, "open");
-
-        change.set(room -> room.guests.add("ben"));
-        String message = "" + assertThrows(IllegalStateException.class, () -> handle(runner, hotel, "join"));
         assertTrue(message.contains("Room.view"), message);
-        assertEquals(Set.of("anna"), hotel.rooms.get(299).guests);
     }
 
     static final class Shelf {
@@ -258,6 +244,67 @@ class HandlerIsolationTest {
         assertEquals(
                 1,
                 ViewOfPart.findDeclared(state, DeclaredType.of(Warehouse.class)).size());
+    }
+
+    static final class Cabin {
+        final Set<String> guests = new HashSet<>();
+
+        @Nullable
+        Object note;
+    }
+
+    private static final class Ship {
+        final List<Cabin> cabins =
+                new ArrayList<>(Stream.generate(Cabin::new).limit(300).toList());
+    }
+
+    private static final class Profile {
+        final Set<String> roles = new HashSet<>();
+        final Map<String, Object> attributes = new HashMap<>();
+
+        Profile() {
+            for (int i = 0; i < 300; i++) {
+                attributes.put("attribute-" + i, i);
+            }
+        }
+    }
+
+    private static <S> String rejectionAfterLateView(
+            Supplier<S> empty, Consumer<S> addView, Function<S, Set<String>> viewed) {
+        AtomicReference<Consumer<S>> change =
+                new AtomicReference<>(state -> viewed.apply(state).add("anna"));
+        HandlerRunner<String, String, S> runner = runner(
+                MutableStateCopier.exact(null),
+                empty,
+                (state, command) -> {},
+                state -> Objects.requireNonNull(change.get()).accept(state));
+        S owned = runner.own(runner.newLife());
+        for (int i = 0; i < 20; i++) {
+            handle(runner, owned, "join");
+        }
+
+        change.set(addView);
+        handle(runner, owned, "open");
+
+        change.set(state -> viewed.apply(state).add("ben"));
+        String message = "" + assertThrows(IllegalStateException.class, () -> handle(runner, owned, "join"));
+        assertEquals(Set.of("anna"), viewed.apply(owned));
+        return message;
+    }
+
+    @Test
+    void aViewInALargeCollectionMayBeDeclaredAsObject() {
+        String ofField = rejectionAfterLateView(
+                Ship::new,
+                ship -> ship.cabins.get(299).note = Collections.unmodifiableSet(ship.cabins.get(299).guests),
+                ship -> ship.cabins.get(299).guests);
+        String ofElement = rejectionAfterLateView(
+                Profile::new,
+                profile -> profile.attributes.put("roles", Collections.unmodifiableSet(profile.roles)),
+                profile -> profile.roles);
+
+        assertTrue(ofField.contains("Cabin.note"), ofField);
+        assertTrue(ofElement.contains("Profile.attributes"), ofElement);
     }
 
     @Test

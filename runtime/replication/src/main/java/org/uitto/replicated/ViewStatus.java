@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record ViewStatus(
         String entityType, String name, int version, int builtPercent, Optional<String> problem, boolean isRebuilding) {
-    /** What precedes the name of a unique constraint. The name of a view has no colon. */
+    /** The prefix of the name of a unique constraint. The name of a view has no colon. */
     public static final String UNIQUE_PREFIX = "unique:";
 
     /** Creates the status of a view that is not being rebuilt. */

@@ -69,7 +69,7 @@ class FirstReleaseRewriteTest {
             }
             """;
 
-    /** What the commands {@code transfer} and {@code snapshot} call. Release 0.1 lacks this API. */
+    /** The API that the commands {@code transfer} and {@code snapshot} call. Release 0.1 lacks it. */
     private static final String REWRITE = """
             var operations = Raft.get(system).operations();
             System.out.println(operations.transferLeadership("box", Optional.empty(), timeout).toCompletableFuture().join());

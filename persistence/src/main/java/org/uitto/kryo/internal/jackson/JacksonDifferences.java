@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How a class differs from a recorded {@link JacksonStructure}, at one place and below it. Read-only once the comparison has returned it. */
+/** The differences between a class and a recorded {@link JacksonStructure}, at one place and below it. Read-only once the comparison has returned it. */
 public final class JacksonDifferences {
     /** The defaults of the primitive types, in JSON. */
     static final Set<String> ZEROS = Set.of("0", "0.0", "false");

@@ -28,7 +28,7 @@ public final class JacksonVersionCheck {
     private static final String SEPARATOR = "\n";
     private static final int MAX_WARNINGS = 100;
 
-    /** What the classes of this node have made of a property. */
+    /** The treatment of a property by the classes of this node. */
     public enum Presence {
         PRESENT,
         REMOVED,

@@ -8,7 +8,7 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RoleObserver;
 
 /**
- * What a {@link NodeEnvironment} adds to one start of a replica: logging in production, and invariant checks in a simulation.
+ * The instrumentation that a {@link NodeEnvironment} adds to one start of a replica: logging in production, and invariant checks in a simulation.
  *
  * @param observer observes the Raft actor, before all other observers
  * @param raft decorates the Raft actor

@@ -37,7 +37,7 @@ final class EntityInvoker<Command> {
     private final EventAndStateRoundTripCheck roundTrips;
     private final StateMachineContext context;
 
-    /** What the store has skipped since the replica last asked. */
+    /** The data that the store has skipped since the replica last asked. */
     private final VersionDifferences<Omission> differences;
 
     /** Null unless this node leads. */

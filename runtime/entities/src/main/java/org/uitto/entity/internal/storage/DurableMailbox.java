@@ -16,7 +16,7 @@ import scala.collection.immutable.TreeMap;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * What a new leader needs to continue the activation of an entity. Needs protocol version 4.
+ * The data that a new leader needs to continue the activation of an entity. Needs protocol version 4.
  *
  * @param isRemembered whether the entity is started without a command
  * @param stash the stashed commands of clients, by ascending numbers

@@ -16,7 +16,7 @@ import org.uitto.store.internal.StoreView;
 import org.uitto.store.internal.rows.RowKey;
 
 /**
- * What has been read from a store since its last write. A key is an entity id, a {@link RowKey} or a {@link PageQuery}, and its value a
+ * The values that have been read from a store since its last write. A key is an entity id, a {@link RowKey} or a {@link PageQuery}, and its value a
  * {@link StoredEntity}, optional bytes or {@link StoredIds}. Values are evicted only by tasks of their own, so none disappears during a step of the
  * replica. Not thread-safe.
  */

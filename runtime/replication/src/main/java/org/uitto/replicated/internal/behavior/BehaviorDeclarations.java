@@ -9,7 +9,7 @@ import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
 
 /**
- * What the class of a behavior reveals about all its instances.
+ * The facts that the class of a behavior reveals about all its instances.
  *
  * @param changedConstant the constant empty state that a handler has tried to change, in any group of this process
  */

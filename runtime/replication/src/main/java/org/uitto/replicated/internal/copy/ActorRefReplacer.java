@@ -35,7 +35,7 @@ public final class ActorRefReplacer {
 
     private static final Class<?> PLAIN_ENTRY = Map.entry(0, 0).getClass();
 
-    /** What the declaration of a field shows. */
+    /** The facts that the declaration of a field shows. */
     private enum Content {
         NO_REFS,
         OPEN_TYPE,

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.copy;
 
+import java.io.Serializable;
 import java.lang.reflect.Modifier;
 import java.util.Collections;
 import java.util.HashSet;
@@ -67,8 +68,14 @@ public final class SharingAnalysis {
                 .map(FieldModel::declaredType);
         return Stream.concat(types.stream(), ofFields)
                 .flatMap(SharingAnalysis::withArguments)
-                .filter(type -> ClassModel.isCollection(type.raw()) || type.raw() == Iterable.class)
+                .filter(type -> ClassModel.isCollection(type.raw()) || type.raw() == Iterable.class || isUntyped(type))
                 .toList();
+    }
+
+    /** Returns whether any collection or view fits this type. A type variable does not count, because its argument does. */
+    private static boolean isUntyped(DeclaredType type) {
+        return (type.raw() == Object.class || type.raw() == Serializable.class)
+                && type.classesWithBounds().count() == 1;
     }
 
     private static Stream<Class<?>> classesIn(Class<?> type) {
@@ -83,6 +90,9 @@ public final class SharingAnalysis {
 
     /** The classes of views are not public, and only a list has a view that is a list, and only a map one that is a map. */
     private static boolean mayShow(DeclaredType view, DeclaredType viewed) {
+        if (isUntyped(view) || isUntyped(viewed)) {
+            return true;
+        }
         return view.raw().isInterface()
                 && ClassModel.isJdk(view.raw())
                 && Stream.of(List.class, Map.class)

@@ -16,7 +16,7 @@ import org.uitto.replicated.internal.effect.CommandDigest;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /**
- * What a key keeps of its first command, to tell a repeat from a different command; see {@code docs/internals/mechanisms/idempotency.md}.
+ * The data that a key keeps of its first command, to tell a repeat from a different command; see {@code docs/internals/mechanisms/idempotency.md}.
  *
  * @param description null if only the fingerprint is known, as in protocol version 4
  * @param bytes the command as a {@link StoredValue}; empty if it is not kept

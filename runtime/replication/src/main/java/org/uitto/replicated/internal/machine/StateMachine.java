@@ -13,7 +13,7 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 
 /**
- * What a replica replicates: a single actor, or the entities of a group. The replica owns the log, the sessions and the
+ * The state machine of a replica: a single actor, or the entities of a group. The replica owns the log, the sessions and the
  * order of commands, and calls application code only through this interface.
  *
  * <p>A state is an immutable value, because the replica holds several versions at once: the committed one, those after

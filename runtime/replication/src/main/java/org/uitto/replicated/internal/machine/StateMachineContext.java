@@ -11,7 +11,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.CheckBudget;
 
 /**
- * What a replica provides to its {@link StateMachine}.
+ * The services that a replica provides to its {@link StateMachine}.
  *
  * @param clock milliseconds since the epoch
  * @param protocolVersion the version that the group has agreed on; see {@link ProtocolVersionAware}

@@ -134,6 +134,11 @@ final class NamedClasses implements RegistrationTable.Names {
     }
 
     @Override
+    public Collection<RegisteredType> found() {
+        return known.byClass.values();
+    }
+
+    @Override
     public void search() {
         if (!isSearched) {
             search(loader);

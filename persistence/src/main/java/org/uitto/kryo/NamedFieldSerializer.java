@@ -9,11 +9,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.objenesis.ObjenesisStd;
@@ -134,12 +136,15 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
         T object = create(kryo, input, type);
         CachedField[] fields = getFields();
         boolean[] read = new boolean[fields.length];
+        List<FieldSchema> dropped = new ArrayList<>();
         plan.readHeader(input);
         try {
             for (int i = 0; i < plan.written().parts().size(); i++) {
                 int target = plan.target(i);
                 if (target == SchemaFieldMapping.SKIPPED) {
-                    plan.read(i, (UittoKryo) kryo, input);
+                    if (plan.read(i, (UittoKryo) kryo, input) instanceof FieldSchema skipped) {
+                        dropped.add(skipped);
+                    }
                     continue;
                 } else if (plan.isUnchanged(i)) {
                     fields[target].read(input, object);
@@ -152,6 +157,14 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
                 if (!read[i] && !hasConstantInitializer(fields[i].getField(), object)) {
                     setDefault(fields[i].getField(), object);
                 }
+            }
+            if (!dropped.isEmpty()) {
+                BitSet defaults = new BitSet();
+                for (int i = 0; i < fields.length; i++) {
+                    Field field = fields[i].getField();
+                    defaults.set(i, Objects.equals(RecordField.absent(field.getType()), valueOf(field, object)));
+                }
+                plans.requireNoSkippedMigration(plan.written(), dropped, defaults::get);
             }
         } catch (IllegalAccessException e) {
             throw new KryoException("A field of " + type.getName() + " cannot be set", e);

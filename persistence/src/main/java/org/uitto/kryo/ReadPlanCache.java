@@ -1,16 +1,28 @@
 package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.KryoException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.FieldRemovals;
+import org.uitto.kryo.internal.schema.FieldRemovals.Successor;
+import org.uitto.kryo.internal.schema.FieldSchema;
+import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** Finds the {@link SchemaFieldMapping} for the next object, and caches the last one. One per serializer and Kryo instance. */
 @SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.
 final class ReadPlanCache {
+    private static final int MAX_CACHED_SUCCESSORS = 100;
+
+    private record SuccessorKey(ClassShapes schemas, ClassVersions versions, int versionsSize) {}
+
+    private final Map<SuccessorKey, List<Successor>> successors = new HashMap<>();
     private final Class<?> type;
     private final @Nullable RegisteredType writtenAs;
     private final @Nullable ClassSchema own;
@@ -55,7 +67,6 @@ final class ReadPlanCache {
                 isOtherVersion = written != null && ClassVersions.isOtherVersion(own, written);
                 if (written != null && isOtherVersion) {
                     registry.versions().add(written, own);
-                    registry.warnOfRestoredFields(written, own);
                 }
             }
             latestSchemas = schemas;
@@ -67,7 +78,59 @@ final class ReadPlanCache {
             requireMigration();
         }
         latest.requireReadable();
+        if (!latest.isSame()) {
+            requireAllFields(latest);
+        }
         return latest;
+    }
+
+    /** Refuses the data of a release that has removed a field which this one may use. Ordinary actors have no listener, and get the default. */
+    private void requireAllFields(SchemaFieldMapping plan) {
+        for (Incompatibility each : plan.incompatibilities()) {
+            if (each.kind() == Incompatibility.Kind.DROPPED_FIELD) {
+                if (context.isTolerant()
+                        && !registry.versions().removals().isAccepted(each.classId(), each.part(), visibleVersions())) {
+                    throw new KryoException(each.text());
+                }
+                registry.warnOfRestoredField(each.part() + " of " + type.getName());
+            }
+        }
+    }
+
+    /**
+     * Refuses an object that may have missed a migration from a removed field.
+     *
+     * @param dropped the skipped fields whose values were not the default
+     * @param isDefault tests the value of a local field, by its index
+     */
+    void requireNoSkippedMigration(ClassSchema written, List<FieldSchema> dropped, IntPredicate isDefault) {
+        ClassShapes schemas = context.schemas();
+        if (own == null || schemas == null || !context.isTolerant()) {
+            return;
+        }
+        ClassVersions visible = visibleVersions();
+        FieldRemovals removals = registry.versions().removals();
+        if (successors.size() >= MAX_CACHED_SUCCESSORS) {
+            successors.clear();
+        }
+        List<Successor> found = successors.computeIfAbsent(
+                new SuccessorKey(schemas, visible, visible.size()),
+                key -> visible.removals().successorsIn(written, own, schemas.all()).stream()
+                        .filter(each -> !removals.isAccepted(
+                                written.id(), each.removed().name(), visible))
+                        .toList());
+        for (Successor each : found) {
+            if (dropped.contains(each.removed())
+                    && (each.index() == FieldRemovals.NOT_STORED || isDefault.test(each.index()))
+                    && (removals.isEnforced() || visible.removals().isEnforced())) {
+                removals.onRefused(written.id(), each.removed().name());
+                throw new KryoException(each.refusal());
+            }
+        }
+    }
+
+    private ClassVersions visibleVersions() {
+        return registry.versions().exchange().visibleTo(context.versionListener());
     }
 
     /** Rejects the data of another class whose name has the same id, and that of two classes that have evidently swapped their names. */
@@ -84,7 +147,7 @@ final class ReadPlanCache {
 
     /** A reader that does not use the value, such as an erasure, has no listener for versions, and must be able to read any age. */
     private void requireMigration() {
-        ClassVersions visible = registry.versions().exchange().visibleTo(context.versionListener());
+        ClassVersions visible = visibleVersions();
         int count = visible.count();
         if ((count != checkedVersionCount || visible != checkedVersions)
                 && latestSchema != null

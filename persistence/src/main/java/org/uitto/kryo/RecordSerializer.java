@@ -12,6 +12,7 @@ import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +124,10 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         } else {
             plan.readHeader(input);
             values = plan.isSame() ? readInOrder(kryo, input, fields.length) : readByName(kryo, input, plan, dropped);
+        }
+        if (plan != null && !dropped.isEmpty()) {
+            plans.requireNoSkippedMigration(
+                    plan.written(), dropped, i -> Objects.equals(fields[i].absent(), values[i]));
         }
         return migrations != null && plan != null && context.isTolerant()
                 ? migrations.construct(values, plan.written(), dropped)

@@ -9,6 +9,9 @@ import java.lang.annotation.Target;
  * Declares the names of components or fields that were permanently removed from a class. Their stored values are
  * skipped silently: they are treated neither as renamed nor as data of a newer version of the application. The names
  * must not be reused.
+ *
+ * <p>A class may also list a field that it still has. It then reads the default value in the data of a release without that field, instead of
+ * refusing the data. Deploy such a release before the one that deletes the field.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

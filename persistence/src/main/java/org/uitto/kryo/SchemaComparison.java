@@ -97,6 +97,13 @@ final class SchemaComparison {
         }
         SchemaFieldMapping plan = SchemaFieldMapping.of(type, own, written, table);
         found.addAll(plan.incompatibilities());
+        if (written.version() >= own.oldestReadable()) {
+            registry.versions()
+                    .removals()
+                    .successorsIn(written, own, stored)
+                    .forEach(each ->
+                            add(Kind.SOME_VALUES, written, each.removed().name(), each.refusal()));
+        }
         for (int i = 0; i < written.parts().size(); i++) {
             Set<Integer> ids = plan.target(i) == SchemaFieldMapping.SKIPPED ? skippedIds : readIds;
             written.parts().get(i).declaredIds().forEach(ids::add);

@@ -17,6 +17,7 @@ import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.FieldConversion;
 import org.uitto.kryo.internal.schema.FieldMatching;
+import org.uitto.kryo.internal.schema.FieldRemovals;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.kryo.internal.schema.Incompatibility.Kind;
@@ -240,14 +241,10 @@ final class SchemaFieldMapping {
             if (matching.isStored(i)) {
                 continue;
             }
-            if (written.removed().contains(local.name())) {
-                add(
-                        Kind.DROPPED_FIELD,
-                        local.name(),
-                        "The component " + local.name() + " of " + type.getName()
-                                + " was removed by a release that has stored data without it. Keep it removed; a new component needs another name.");
-            } else {
+            if (!written.removed().contains(local.name())) {
                 added.add(local);
+            } else if (!own.removed().contains(local.name())) {
+                add(Kind.DROPPED_FIELD, local.name(), FieldRemovals.missingField(type.getName(), local.name()));
             }
         }
         return added;

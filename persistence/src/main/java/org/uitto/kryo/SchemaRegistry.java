@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -90,18 +92,21 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
         return hasRemovedFields;
     }
 
-    /** Logs once for each field of {@code own} that the writer had removed. Refusing its data would prevent rolling updates. */
-    void warnOfRestoredFields(ClassSchema written, ClassSchema own) {
-        for (FieldSchema field : own.parts()) {
-            String name = field.name() + " of " + nameOf(own.id());
-            if (written.removedFields().contains(field.name())
-                    && written.parts().stream().noneMatch(field::isSameField)
-                    && restoredFields.add(name)) {
-                LoggerFactory.getLogger(SchemaRegistry.class)
-                        .warn(
-                                "The field {} is read as its default from the data of a release that has removed it. If this release uses the field, deploy that one again, or restore a backup; see docs/operate/releases.md.",
-                                name);
-            }
+    @Override
+    public void forEachRemovedField(BiConsumer<Integer, String> action) {
+        table.allKnown()
+                .forEach(registered -> Stream.ofNullable(registered.type().getAnnotation(Removed.class))
+                        .flatMap(removed -> Stream.of(removed.value()))
+                        .forEach(field -> action.accept(registered.id(), field)));
+    }
+
+    /** Logs once that a field is read from the data of a release that has removed it. */
+    void warnOfRestoredField(String name) {
+        if (restoredFields.add(name)) {
+            LoggerFactory.getLogger(SchemaRegistry.class)
+                    .warn(
+                            "The field {} is read as its default from the data of a release that has removed it. If this release uses the field, deploy that one again, or restore a backup; see docs/operate/releases.md.",
+                            name);
         }
     }
 

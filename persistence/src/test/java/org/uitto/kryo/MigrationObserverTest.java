@@ -291,4 +291,82 @@ final class MigrationObserverTest {
         systems.add(system);
         return KryoCodec.get(system);
     }
+
+    @Removed("euros")
+    @NotMigrated("euros")
+    record Unrelated(long cents) {}
+
+    @Removed("euros")
+    static final class MutableCents {
+        long cents;
+    }
+
+    @Removed("euros")
+    record Empty() {}
+
+    @Removed("euros")
+    record Announced(int euros, long cents) {}
+
+    private static KryoCodec upgraded(KryoCodec codec) {
+        codec.versions().removals().onUpgradedGroup();
+        return codec;
+    }
+
+    @Test
+    void aRemovalNextToANewFieldNeedsADeclaration() throws Exception {
+        KryoCodec first = release(Euros.class);
+        StoredValue old = StoredValue.of(first.rest(new Euros(5)));
+        KryoCodec third = upgraded(release(Cents.class));
+        KryoCodec client = release(Cents.class);
+        client.versions()
+                .exchange()
+                .importFrom(upgraded(first).versions().exchange().export(), false);
+
+        for (KryoCodec reader : List.of(third, client, upgraded(release(MutableCents.class)))) {
+            assertRefused(old, reader, "@NotMigrated(\"euros\")");
+        }
+        assertEquals(new Cents(0), read(StoredValue.of(first.rest(new Euros(0))), third));
+        assertEquals(new Unrelated(0), read(old, upgraded(release(Unrelated.class))));
+    }
+
+    @Test
+    void aFieldThatWasAddedButNeverFilledKeepsItsSource() throws Exception {
+        KryoCodec second = release(Added.class);
+        Object converted = read(StoredValue.of(release(Euros.class).rest(new Euros(5))), second);
+        KryoCodec third = upgraded(after(second, Cents.class));
+
+        assertRefused(StoredValue.of(second.rest(converted)), third, "may have been skipped");
+        assertEquals(new Cents(500), read(StoredValue.of(second.rest(new Added(5, 500))), third));
+    }
+
+    @Test
+    void aSkippedMigrationIntoANestedRecordIsRefused() throws Exception {
+        StoredValue old = StoredValue.of(release(Flat.class, City.class).rest(new Flat("90100", new City("Oulu"))));
+
+        assertRefused(old, upgraded(release(Moved.class, Address.class)), "newer field zip of");
+    }
+
+    @Test
+    void aRemovalBeforeTheAdditionOrBeforeTheUpgradeNeedsNoDeclaration() throws Exception {
+        StoredValue old = StoredValue.of(release(Euros.class).rest(new Euros(5)));
+        KryoCodec removing = upgraded(release(Empty.class));
+        KryoCodec beforeUpgrade = release(Cents.class);
+        beforeUpgrade.versions().removals().onOlderGroup();
+
+        assertEquals(new Empty(), read(old, removing));
+        assertEquals(new Cents(0), read(old, upgraded(after(removing, Cents.class))));
+        assertEquals(new Cents(0), read(old, upgraded(after(beforeUpgrade, Cents.class))));
+    }
+
+    @Test
+    void anOlderClassReadsTheDefaultOfARemovedFieldOnlyIfItDeclaresThat() throws Exception {
+        StoredValue newer = StoredValue.of(release(Cents.class).rest(new Cents(500)));
+        KryoCodec older = release(Added.class);
+        KryoCodec announced = release(Announced.class);
+
+        assertRefused(newer, older, "accept its default with @Removed(\"euros\")");
+        assertThrows(KryoSerializationException.class, () -> newer.value(older), "As a command");
+        assertEquals(new Announced(0, 500), read(newer, announced));
+        assertEquals(new Added(5, 1), read(StoredValue.of(announced.rest(new Announced(5, 1))), older));
+    }
 }

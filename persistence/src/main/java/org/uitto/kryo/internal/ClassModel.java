@@ -343,4 +343,12 @@ public final class ClassModel {
                 && !type.isLocalClass()
                 && (type.isEnum() || ScalaClasses.hasConstants(type) || !Modifier.isAbstract(type.getModifiers()));
     }
+
+    /** Returns those of {@code names} that no serialized field has. */
+    public List<String> withoutFields(List<String> names) {
+        return names.stream()
+                .filter(name -> serializedFields().stream()
+                        .noneMatch(field -> field.name().equals(name)))
+                .toList();
+    }
 }

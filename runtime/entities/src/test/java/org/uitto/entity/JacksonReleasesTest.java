@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -241,6 +243,55 @@ class JacksonReleasesTest {
                     log.all().toString().contains("the property credit"),
                     log.all().toString());
         }
+    }
+
+    @Test
+    void aRemovalNextToANewPropertyNeedsADeclaration() throws Exception {
+        KryoCodec first = release(CREDIT);
+        StoredValue old = store(first, CREDIT, "{'credit':5}");
+        String added = "record Account(long credit, long cents) {}";
+        KryoCodec second = release(added, first);
+        StoredValue unfilled = store(second, added, "{'credit':5}");
+        String removed = "@Removed(\"credit\") record Account(long cents) {}";
+        KryoCodec third = release(removed, second);
+
+        assertRefused(old, release(removed, first), "may have been skipped");
+        assertRefused(unfilled, third, "may have been skipped");
+        assertEquals("Account[cents=500]", read(store(second, added, "{'credit':5,'cents':500}"), third));
+        assertEquals("Account[cents=0]", read(old, release("@NotMigrated(\"credit\") " + removed, first)));
+    }
+
+    @Test
+    void anOlderClassReadsTheDefaultOfARemovedPropertyOnlyIfItDeclaresThat() throws Exception {
+        KryoCodec first = release(CREDIT);
+        StoredValue old = store(first, CREDIT, "{}");
+        String removed = "@Removed(\"credit\") record Account() {}";
+        KryoCodec second = release(removed, first);
+        StoredValue newer = store(second, removed, "{}");
+        KryoCodec older = release(CREDIT, second);
+
+        assertRefused(newer, older, "has written data without it");
+        assertEquals("Account[credit=0]", read(old, older));
+        assertEquals("Account[credit=0]", read(newer, release("@Removed(\"credit\") " + CREDIT, second)));
+    }
+
+    @Test
+    void dataWithoutARecordedStructureIsReadAsPekkoReadsIt() throws Exception {
+        String first = "record Account(long credit, int level) {}";
+        String second = "record Account(int level) {}";
+        String json = "{'credit':500,'level':2}";
+        StoredValue old = store(release(first), first, json);
+        KryoCodec reader = release(second);
+        byte[] bytes = SerializationExtension.get(systems.get(0))
+                .serialize(parse(json, compile(first)))
+                .get();
+        Serialization pekko = SerializationExtension.get(systems.get(1));
+
+        Object expected = pekko.deserialize(
+                        bytes, pekko.serializerFor(compile(second)).identifier(), "Account")
+                .get();
+
+        assertEquals(expected.toString(), read(old, reader));
     }
 
     @Test

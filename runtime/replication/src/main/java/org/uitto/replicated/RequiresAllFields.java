@@ -9,6 +9,6 @@ package org.uitto.replicated;
  *   <li>if the command would change an existing entity, and the leader has skipped a stored value of any entity in its group.
  * </ul>
  *
- * <p>A field that the leader declares as {@link org.uitto.kryo.Removed} is not unknown.
+ * <p>The second rule applies to every command of a {@code DurableStateBehavior}, also without this interface. A field that the leader declares as {@link org.uitto.kryo.Removed} is not unknown.
  */
 public interface RequiresAllFields {}

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.NotMigrated;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.SchemaVersion;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -233,6 +234,7 @@ class ReleasedSchemasTest {
     record Owner(@JsonValue String name) {}
 
     @JsonIgnoreProperties("tags")
+    @NotMigrated("tags")
     static final class NextCart implements Cbor {
         @JsonProperty("owner")
         Owner customer = new Owner("");
@@ -439,5 +441,31 @@ class ReleasedSchemasTest {
 
         assertRefused(withIds(DiscountedOrder.class), "Voucher is missing");
         release(withIds(BareOrder.class));
+    }
+
+    record Euros(int euros) {}
+
+    @Removed("euros")
+    record Cents(long cents) {}
+
+    @Removed("euros")
+    @NotMigrated("euros")
+    record Points(long points) {}
+
+    record JsonEuros(int euros) implements Cbor {}
+
+    @Removed("euros")
+    record JsonCents(long cents) implements Cbor {}
+
+    @Test
+    void aRemovalNextToANewFieldNeedsADeclaration() throws IOException {
+        release(withIds(Euros.class));
+        assertRefused(withIds(Cents.class), "Line 2: ", "newer field cents", "@NotMigrated(\"euros\")");
+        release(withIds(Points.class));
+
+        Files.delete(file());
+        release(check("", JsonEuros.class));
+        edit("JsonEuros", "JsonCents");
+        assertRefused(check("", JsonCents.class), "newer field cents", "@NotMigrated(\"euros\")");
     }
 }

@@ -93,6 +93,7 @@ final class JacksonComparison {
                             node -> Stream.empty()); // Jackson refuses it.
                 }
             }
+            addNewProperties(stored, written, added);
             stored.forEach((key, part) -> {
                 String name = key.toString();
                 if (name.startsWith(JacksonStructure.FORMER)) {
@@ -124,6 +125,30 @@ final class JacksonComparison {
             }
         }
 
+        private void addNewProperties(Map<Object, Object> stored, Set<String> written, Set<String> added) {
+            for (String name : written) {
+                if (added.contains(name) && !name.startsWith("(") && !name.startsWith("[")) {
+                    add(
+                            Kind.ADDED,
+                            name,
+                            "is new",
+                            node -> Stream.of(name)
+                                    .filter(any -> node instanceof Map
+                                            && valuesOf(node, name, "long")
+                                                    .findAny()
+                                                    .isEmpty()));
+                } else if (!stored.containsKey(name)
+                        && "".equals(stored.get(JacksonStructure.FORMER + name))
+                        && !structure.ignoredNamesOf(type).contains(name)) {
+                    add(
+                            Kind.MISSING,
+                            name,
+                            "was removed",
+                            node -> Stream.of(name).filter(any -> node instanceof Map && !hasAll(node, Set.of(name))));
+                }
+            }
+        }
+
         /** @param added the properties to which it may have been renamed */
         private void addMissing(String name, Object description, Set<String> added) {
             Function<Object, Stream<?>> values =
@@ -135,7 +160,11 @@ final class JacksonComparison {
             } else if (structure.ignoredNamesOf(type).contains(name)) {
                 boolean isUnused = JacksonStructure.namesIn(type.raw(), "org.uitto.kryo.NotMigrated")
                         .contains(name);
-                add(Kind.REMOVED, name, "is removed", isUnused ? node -> Stream.empty() : values);
+                add(
+                        isUnused ? Kind.UNUSED : Kind.REMOVED,
+                        name,
+                        "is removed",
+                        isUnused ? node -> Stream.empty() : values);
             } else {
                 add(
                         Kind.CHANGED,

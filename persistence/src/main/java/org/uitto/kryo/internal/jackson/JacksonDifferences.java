@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.FieldRemovals;
 
 /** The differences between a class and a recorded {@link JacksonStructure}, at one place and below it. Read-only once the comparison has returned it. */
 public final class JacksonDifferences {
@@ -27,7 +28,14 @@ public final class JacksonDifferences {
         MISREAD,
         /** A property is skipped without being declared as removed. */
         UNKNOWN,
-        REMOVED
+        /** A property is skipped as declared. The value is refused if {@link #ADDED} also affects it. */
+        REMOVED,
+        /** Like {@link #REMOVED}, with {@code @NotMigrated}; affects no value. */
+        UNUSED,
+        /** A newer property has no value. */
+        ADDED,
+        /** Refused, because the writer had removed a property that the class may use. */
+        MISSING
     }
 
     /**
@@ -60,11 +68,29 @@ public final class JacksonDifferences {
         all.add(difference);
     }
 
+    /**
+     * Describes each pair of a removed and an added property among {@code found}, between which a migration may have been skipped.
+     *
+     * @param structures all that are known of the class. One that has neither property shows that no release had both
+     */
+    static Stream<String> skippedMigrations(Class<?> type, List<Difference> found, List<String> structures) {
+        return found.stream()
+                .filter(each -> each.kind == Kind.REMOVED)
+                .map(Difference::property)
+                .flatMap(removed -> found.stream()
+                        .filter(each -> each.kind == Kind.ADDED)
+                        .map(Difference::property)
+                        .filter(added -> structures.stream()
+                                .noneMatch(other -> JacksonStructure.hasDeleted(other, removed)
+                                        && !JacksonStructure.hasProperty(other, added)))
+                        .map(added -> FieldRemovals.skippedMigration(type.getName(), removed, added)));
+    }
+
     /** Returns the differences that affect the tree {@code stored}, which the class writes again as {@code rewritten}. */
     List<Difference> affecting(@Nullable Object stored, Supplier<@Nullable Object> rewritten) {
         Map<Difference, Map<Object, Integer>> lost = new LinkedHashMap<>();
         count(stored, 1, lost);
-        if (!lost.isEmpty()) {
+        if (lost.keySet().stream().anyMatch(each -> each.kind != Kind.ADDED)) {
             count(rewritten.get(), -1, lost);
         }
         lost.values().removeIf(counts -> counts.values().stream().noneMatch(count -> count > 0));
@@ -73,7 +99,10 @@ public final class JacksonDifferences {
 
     private void count(@Nullable Object node, int step, Map<Difference, Map<Object, Integer>> counts) {
         for (Difference difference : own) {
-            if (step > 0 || difference.kind != Kind.MISREAD) {
+            if (step > 0
+                    || (difference.kind != Kind.MISREAD
+                            && difference.kind != Kind.ADDED
+                            && difference.kind != Kind.MISSING)) {
                 difference
                         .content
                         .apply(node == null ? "null" : node)

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -89,10 +90,29 @@ public final class JacksonStructure {
         return description.contains(FORMER + name + "\":\"\"");
     }
 
+    /** Returns whether a description declares this name as removed, and has no such property anymore. */
+    static boolean hasDeleted(String description, String name) {
+        return hasRemoved(description, name) && !hasProperty(description, name);
+    }
+
+    static boolean hasProperty(String description, String name) {
+        return description.contains('"' + name + "\":");
+    }
+
+    /** Describes a property of a description that {@code type} has removed, if a migration from it may have been skipped. */
+    public Optional<String> skippedMigration(String stored, Class<?> type) {
+        return JacksonDifferences.skippedMigrations(type, JacksonComparison.of(this, stored, type).all, List.of())
+                .findFirst();
+    }
+
     /** Returns the parts of a description that {@code type} would lose, change or fail to read. */
     public List<String> differences(String stored, Class<?> type) {
         return JacksonComparison.of(this, stored, type).all.stream()
-                .filter(each -> each.kind() != JacksonDifferences.Kind.REMOVED)
+                .filter(each -> Set.of(
+                                JacksonDifferences.Kind.CHANGED,
+                                JacksonDifferences.Kind.MISREAD,
+                                JacksonDifferences.Kind.UNKNOWN)
+                        .contains(each.kind()))
                 .map(JacksonDifferences.Difference::text)
                 .distinct()
                 .toList();

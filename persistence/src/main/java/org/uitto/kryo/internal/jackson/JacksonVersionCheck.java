@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.uitto.kryo.internal.jackson.JacksonDifferences.Difference;
 import org.uitto.kryo.internal.jackson.JacksonDifferences.Kind;
 import org.uitto.kryo.internal.schema.ClassFacts;
 import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.FieldRemovals;
 import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
@@ -116,11 +118,42 @@ public final class JacksonVersionCheck {
                         known,
                         recorded.stream()
                                 .map(this::compare)
-                                .filter(each -> !each.all.isEmpty())
+                                .filter(each ->
+                                        each.all.stream().anyMatch(difference -> difference.kind() != Kind.ADDED))
                                 .toList());
                 latest = comparison;
             }
             return comparison.differences;
+        }
+
+        /** Returns why a removal, by this release or by the writer, prevents reading a value. An observed migration has its own check. */
+        Optional<String> refusedRemoval(List<Difference> found, ClassVersions visible) {
+            if (found.isEmpty()) {
+                return Optional.empty();
+            }
+            List<String> recorded = recorded();
+            List<Difference> unobserved = found.stream()
+                    .filter(each -> each.kind() != Kind.REMOVED || !visible.isMigrationInput(manifest, each.property()))
+                    .toList();
+            return Stream.concat(
+                            found.stream()
+                                    .filter(each ->
+                                            each.kind() == Kind.MISSING && isStillRemoved(each.property(), recorded))
+                                    .map(each -> FieldRemovals.missingField(type.getName(), each.property())),
+                            JacksonDifferences.skippedMigrations(type, unobserved, recorded))
+                    .findFirst();
+        }
+
+        /** A name that was only ever ignored is free, and so is one whose declaration a later release has deleted. */
+        private static boolean isStillRemoved(String name, List<String> recorded) {
+            List<String> later = recorded.stream()
+                    .dropWhile(each -> !JacksonStructure.hasProperty(each, name))
+                    .dropWhile(each -> !JacksonStructure.hasRemoved(each, name))
+                    .toList();
+            return !later.isEmpty()
+                    && later.stream()
+                            .allMatch(each -> JacksonStructure.hasRemoved(each, name)
+                                    || JacksonStructure.hasProperty(each, name));
         }
 
         boolean isRolledBack(String structure) {
@@ -203,6 +236,11 @@ public final class JacksonVersionCheck {
                     + local.type.getName()
                     + " with a higher currentVersion convert the data. If the data is newer, update this node.");
         }
+        Optional<String> removal =
+                local.refusedRemoval(found, versions.exchange().visibleTo(listener));
+        if (removal.isPresent()) {
+            return removal;
+        }
         found.stream()
                 .filter(each -> each.kind() == Kind.UNKNOWN)
                 .map(local::skipped)
@@ -234,6 +272,7 @@ public final class JacksonVersionCheck {
                 List<String> later = recorded.subList(i + 1, recorded.size());
                 local.compare(recorded.get(i)).all.stream()
                         .filter(each -> each.kind() == Kind.REMOVED
+                                || each.kind() == Kind.UNUSED
                                 || (each.kind() == Kind.UNKNOWN
                                         && isEarlier
                                         && later.stream()

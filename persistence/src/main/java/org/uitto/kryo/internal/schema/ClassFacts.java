@@ -24,6 +24,12 @@ public final class ClassFacts {
         REUSED_CONSTANT,
         /** The id of an enum, and a constant of release 0.5 or earlier that was read while its name was not reused. */
         UNIQUE_CONSTANT,
+        /** The id of a class, a field that was added to it, and the fields that it had before. */
+        ADDED_FIELD,
+        /** The id of a class, and a field that was removed before protocol version 6. */
+        ACCEPTED_REMOVAL,
+        /** The process that has exported the facts enforces {@link FieldRemovals}. */
+        CHECKS_REMOVALS,
         /** A behavior, a field with a view, and the place of the viewed collection. */
         VIEW
     }
@@ -119,7 +125,7 @@ public final class ClassFacts {
                 .toList();
     }
 
-    private static String factOf(Kind kind, String text) {
+    static String factOf(Kind kind, String text) {
         return PREFIX + kind + " " + text;
     }
 }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +41,7 @@ public final class ClassVersions {
     };
 
     private final LocalClasses registry;
+    private final FieldRemovals removals;
     private final ClassFacts facts = new ClassFacts();
     private final VersionExchange exchange = new VersionExchange(this);
     private final Set<String> observedInputs = ConcurrentHashMap.newKeySet();
@@ -61,6 +63,9 @@ public final class ClassVersions {
 
         boolean hasRemovedFields();
 
+        /** Passes each name in the {@code @Removed} of a known class to {@code action}, with the id of that class. */
+        void forEachRemovedField(BiConsumer<Integer, String> action);
+
         /** Returns whether the class with this id declares that no field was filled from a removed one. */
         boolean isRemovedWithoutMigration(int id, String field);
 
@@ -70,6 +75,15 @@ public final class ClassVersions {
 
     public ClassVersions(LocalClasses registry) {
         this.registry = registry;
+        this.removals = new FieldRemovals(this, registry);
+    }
+
+    public FieldRemovals removals() {
+        return removals;
+    }
+
+    Stream<Reading> readings() {
+        return readings.stream();
     }
 
     public VersionExchange exchange() {
@@ -103,6 +117,7 @@ public final class ClassVersions {
 
     /** Records that the local version of a class, {@code own}, reads another. If it has code, only {@link #add(Reading)} tells what that does. */
     public void add(ClassSchema written, ClassSchema own) {
+        removals.recordAdditions(written, own);
         if (!mayMigrate(Objects.requireNonNull(registry.classOf(own.id())))) {
             add(new Reading(written, own, Set.of(), Set.of(), Set.of()));
         }
@@ -213,6 +228,7 @@ public final class ClassVersions {
         return own != null
                 && !registry.isRemovedWithoutMigration(id, field)
                 && (own.oldestReadable() > 1
+                        || removals.wasRefused(id, field)
                         || Stream.concat(readings.stream(), ignored.stream())
                                 .anyMatch(each ->
                                         own.equals(registry.local(each.reader().id()))
@@ -237,7 +253,17 @@ public final class ClassVersions {
                 && !(own.id() == written.id()
                         && own.form() == written.form()
                         && own.version() == written.version()
-                        && typesOf(own).equals(typesOf(written)));
+                        && typesOf(own).equals(typesOf(written))
+                        && !hasFreedName(own, written));
+    }
+
+    /** Data that lists a name as removed must be converted before a new field can take that name. */
+    private static boolean hasFreedName(ClassSchema own, ClassSchema written) {
+        return own.form() != ClassSchema.Form.CONSTANT
+                && written.removedFields().stream()
+                        .anyMatch(name -> !own.removed().contains(name)
+                                && own.parts().stream()
+                                        .noneMatch(field -> field.name().equals(name)));
     }
 
     private static Set<List<Object>> typesOf(ClassSchema schema) {
@@ -348,7 +374,7 @@ public final class ClassVersions {
     /** Returns what to do about data that still needs a migration from the field {@code source}. */
     public static String remedy(String source) {
         return "Restore the field " + source
-                + " and that code until \"uitto status\" shows no old version of the class. If no field was filled from it,"
+                + " and that code until \"uitto status\" shows no old version of the class, but keep any @Removed. If no field was filled from it,"
                 + " annotate the class with @NotMigrated(\"" + source
                 + "\") instead; see docs/guide/schema-evolution.md";
     }
@@ -420,7 +446,7 @@ public final class ClassVersions {
     }
 
     /** Returns the number of items in {@link #toBytes()}, which never falls. */
-    int size() {
+    public int size() {
         return readings.size() + migratedManifests.size() + facts.known().size();
     }
 

@@ -2,9 +2,11 @@ package org.uitto.kryo.internal.schema;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ScalaClasses;
@@ -32,6 +34,9 @@ public final class RegistrationTable {
 
         /** Finds all of these classes, unless that is done. */
         void search();
+
+        /** Returns the classes that were found so far. */
+        Collection<RegisteredType> found();
     }
 
     /** @param byClass the classes with explicit ids, and further classes that are serialized as one of them */
@@ -42,6 +47,12 @@ public final class RegistrationTable {
             byId.put(registered.id(), registered);
             byManifest.put(registered.manifest(), registered);
         }
+    }
+
+    /** Returns the classes with explicit ids, and the named ones that were found so far, by id. */
+    public Stream<RegisteredType> allKnown() {
+        return Stream.concat(all().stream(), names == null ? Stream.empty() : names.found().stream())
+                .sorted(Comparator.comparingInt(RegisteredType::id));
     }
 
     /** Returns the classes with explicit ids. */

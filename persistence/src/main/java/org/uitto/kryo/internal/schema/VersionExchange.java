@@ -1,5 +1,6 @@
 package org.uitto.kryo.internal.schema;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -16,6 +17,7 @@ public final class VersionExchange {
     private final Set<Long> imported = ConcurrentHashMap.newKeySet();
     private Exported latest = new Exported(0, ByteString.emptyByteString());
     private int latestSize;
+    private boolean wasEnforced;
 
     /** A member's own versions together with the imported ones; null until its first import. */
     private volatile @Nullable ClassVersions combined;
@@ -29,8 +31,14 @@ public final class VersionExchange {
 
     public synchronized Exported export() {
         int size = versions.size();
-        if (size != latestSize) {
-            byte[] bytes = versions.toBytes();
+        boolean isEnforced = versions.removals().isEnforced();
+        if (size != latestSize || isEnforced != wasEnforced) {
+            List<String> rules =
+                    isEnforced ? List.of(ClassFacts.factOf(ClassFacts.Kind.CHECKS_REMOVALS, "")) : List.of();
+            byte[] bytes = ByteString.fromArrayUnsafe(versions.toBytes())
+                    .concat(ByteString.fromArrayUnsafe(ClassVersions.toBytes(rules)))
+                    .toArray();
+            wasEnforced = isEnforced;
             latest = new Exported(
                     UUID.nameUUIDFromBytes(bytes).getMostSignificantBits(), ByteString.fromArrayUnsafe(bytes));
             latestSize = size;

@@ -25,9 +25,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.typed.PersistenceId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +52,7 @@ import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.state.DurableStateBehavior;
 import org.uitto.role.GroupStatus.Role;
 
 /** Deploys releases on real nodes and rolls them back, as {@code docs/operate/releases.md} describes. */
@@ -78,12 +81,20 @@ class ReleaseTest {
         }
     }
 
+    @Removed("credit")
+    record Announced(int level, long credit) implements Account {}
+
+    @Removed("credit")
+    record Replaced(int level, String money) implements Account {}
+
     record Retyped(String level, String credit) implements Account {}
 
     private record Release(LongFunction<Account> events, UnaryOperator<Account> handler) {
         static final Release PLAIN = new Release(credit -> new Plain(1), event -> event);
         static final Release CREDIT = new Release(credit -> new Credit(1, credit), event -> event);
         static final Release DROPPED = new Release(credit -> new Dropped(1), event -> event);
+        static final Release ANNOUNCED = new Release(credit -> new Announced(1, credit), event -> event);
+        static final Release REPLACED = new Release(credit -> new Replaced(1, ""), event -> event);
         static final Release UNFILLED = new Release(CREDIT.events, event -> new Credit(2, 0));
         static final Release FILLED = new Release(credit -> new Filled(1, credit), event -> new Filled(2, 0));
         static final Release RETYPED = new Release(credit -> new Retyped("", ""), event -> event);
@@ -119,10 +130,34 @@ class ReleaseTest {
         }
     }
 
+    private static final class DurableAccount extends DurableStateBehavior<Grant, Account> {
+        private final Release release;
+
+        DurableAccount(Release release, String id) {
+            super(PersistenceId.of(KEY.name(), id));
+            this.release = release;
+        }
+
+        @Override
+        protected Account emptyState() {
+            return release.events.apply(0);
+        }
+
+        @Override
+        protected org.uitto.replicated.state.CommandHandler<Grant, Account> commandHandler() {
+            return (state, grant) -> grant.credit() == READ
+                    ? Effect().reply(grant.replyTo(), state.toString())
+                    : Effect()
+                            .persist(release.events.apply(grant.credit()))
+                            .thenReply(grant.replyTo(), Account::toString);
+        }
+    }
+
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, ActorSystem<Void>> running = new HashMap<>();
     private String store = "disk";
     private boolean hasSingleActor;
+    private boolean isDurableState;
 
     @TempDir
     private Path folder = Path.of("");
@@ -242,7 +277,11 @@ class ReleaseTest {
         assertEquals(new Dropped(1).toString(), grant("anna", READ));
 
         deploy("a", Release.PLAIN); // Without the annotation, the name becomes free for a new field.
-        snapshot("a");
+        waitAtMost(TIMEOUT).until(() -> {
+            grant("ben", 0);
+            return !hasOldStates("a");
+        });
+        waitAtMost(TIMEOUT).until(() -> requestSnapshot("a") == SnapshotOutcome.Result.NOTHING_NEW);
         deploy("a", Release.CREDIT);
         assertCredit(0);
     }
@@ -357,6 +396,86 @@ class ReleaseTest {
         assertEquals(new Dropped(1).toString(), grant("anna", READ));
     }
 
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void aReleaseThatMayHaveSkippedAMigrationStopsAtItsFirstNode(String kind) {
+        store = kind;
+        startWithCredit(500, "a", "b", "c");
+        snapshot("c");
+
+        restart("c", Release.REPLACED);
+        awaitRefusal("c", "@NotMigrated(\"credit\")");
+
+        deploy("c", Release.CREDIT);
+        lead("c");
+        assertCredit(500);
+    }
+
+    @Tag("thorough")
+    @Test
+    void anOlderNodeServesNoDefaultOfARemovedFieldUnlessItDeclaresThat() {
+        startWithCredit(500, "a", "b", "c");
+        deploy("c", Release.DROPPED);
+        lead("c");
+        grant("ben", 0);
+        waitAtMost(TIMEOUT).until(() -> status("a").failedEntities().count() == 1);
+
+        deploy("c", Release.CREDIT);
+        assertRejected("@Removed(\"credit\")", () -> grant("ben", READ));
+        assertCredit(500);
+
+        deploy("c", Release.ANNOUNCED);
+        lead("c");
+        assertEquals(new Announced(1, 0).toString(), grant("ben", READ));
+        assertEquals(new Announced(1, 500).toString(), grant("anna", READ));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void anOlderDurableStateOverwritesOnlyDefaultsAndRemovedFields(String kind) {
+        store = kind;
+        isDurableState = true;
+        hasSingleActor = true;
+        startWithCredit(0, "a");
+        deploy("a", Release.PLAIN);
+        assertEquals(new Plain(1).toString(), grant("anna", 0));
+        deploy("a", Release.CREDIT);
+        grant("anna", 500);
+        askSingleActor(500);
+        requestSnapshot("a");
+
+        deploy("a", Release.PLAIN);
+        assertRejected("@Removed", () -> grant("anna", 0));
+        Raft.get(system("a"))
+                .ref(Grant.class, "single")
+                .tell(new Grant(0, system("a").ignoreRef()));
+        assertEquals(new Plain(1).toString(), askSingleActor(READ));
+
+        deploy("a", Release.CREDIT);
+        assertCredit(500);
+        assertEquals(new Credit(1, 500).toString(), askSingleActor(READ));
+        deploy("a", Release.DROPPED);
+        assertEquals(new Dropped(1).toString(), grant("anna", 0));
+    }
+
+    @Tag("thorough")
+    @Test
+    void anOlderLeaderOfDurableStatesHandsOverToTheNewerRelease() {
+        isDurableState = true;
+        startWithCredit(0, "a", "b", "c");
+        deploy("b", Release.PLAIN);
+        grant("anna", 500);
+        waitAtMost(TIMEOUT).until(() -> status("b").release().skipsData());
+        lead("b");
+
+        assertRejected("retry the command", () -> grant("anna", 7));
+
+        waitAtMost(TIMEOUT).untilAsserted(() -> assertCredit(500));
+        assertEquals(new Credit(1, 7).toString(), grant("anna", 7));
+    }
+
     private void startWithCredit(long credit, String... nodes) {
         List.of(nodes).forEach(node -> addresses.put(node, "127.0.0.1:" + PortAllocator.next()));
         List.of(nodes).forEach(node -> restart(node, Release.CREDIT));
@@ -400,10 +519,19 @@ class ReleaseTest {
                         Behaviors.empty(),
                         "accounts",
                         ConfigFactory.load(ConfigFactory.parseMap(own).withFallback(config))));
-        ClusterSharding.get(system(node)).init(Entity.of(KEY, context -> new AccountBehavior(release)));
+        ClusterSharding.get(system(node)).init(Entity.of(KEY, context -> behavior(release, context.getEntityId())));
         if (hasSingleActor) {
-            Raft.get(system(node)).start(ReplicatedActor.of("single", () -> new AccountBehavior(release)));
+            Raft.get(system(node)).start(ReplicatedActor.of("single", () -> behavior(release, "single")));
         }
+    }
+
+    private ReplicatedBehavior<Grant, Account, Account> behavior(Release release, String id) {
+        return isDurableState ? new DurableAccount(release, id) : new AccountBehavior(release);
+    }
+
+    private static void assertRejected(String remedy, Executable command) {
+        String error = assertThrows(CompletionException.class, command).toString();
+        assertTrue(error.contains(remedy), error);
     }
 
     private List<String> reasons(String node) {

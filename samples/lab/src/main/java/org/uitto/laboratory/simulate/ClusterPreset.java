@@ -3,6 +3,7 @@ package org.uitto.laboratory.simulate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.uitto.laboratory.simulate.chain.ChainWorkload;
@@ -12,6 +13,7 @@ import org.uitto.laboratory.simulate.cluster.Draws;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.cluster.SimulatedOperator;
 import org.uitto.laboratory.simulate.program.ProgramWorkload;
+import org.uitto.laboratory.simulate.program.ReleasePlan;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SeededRandom;
@@ -36,6 +38,10 @@ public enum ClusterPreset {
      * @throws SimulationFailure at the first violation
      */
     public RaftSimulation.Report run(long seed) {
+        Optional<ReleasePlan> plan = ReleasePlan.of(seed).filter(any -> this == RELEASES);
+        if (plan.isPresent()) {
+            return runPlan(World.ofSeed(seed), plan.get());
+        }
         SeededRandom random = SeededRandom.named(seed, "plan of " + this);
         List<Operation> operations = switch (this) {
             case ENTITIES -> draw(random, Operation.MOVE, Operation.MOVE, Operation.REBUILD, Operation.CHANGE_STORE);
@@ -77,13 +83,23 @@ public enum ClusterPreset {
                     ? (int) random.between(ProtocolVersion.FOURTH, ProtocolVersion.PRESENT - 1)
                     : ProtocolVersion.PRESENT;
             ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.5, true, version);
-            return ClusterSimulation.run(ProgramWorkload.cluster(world, setup), action);
+            return ClusterSimulation.run(ProgramWorkload.cluster(world, setup, null), action);
         }
         int version = random.chance(0.5)
                 ? (int) random.between(ProtocolVersion.FIRST, ProtocolVersion.THIRD)
                 : ProtocolVersion.PRESENT;
         ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.9, random.chance(0.5), version);
         return ClusterSimulation.run(ChainWorkload.cluster(world, setup), action);
+    }
+
+    private static RaftSimulation.Report runPlan(World world, ReleasePlan plan) {
+        SeededRandom random = world.random("setup for " + plan);
+        ClusterSetup setup = Stream.generate(
+                        () -> ClusterSetup.drawn(random, plan.operations(), 0, 0, true, ProtocolVersion.PRESENT))
+                .filter(plan::suits)
+                .findFirst()
+                .orElseThrow();
+        return ClusterSimulation.run(ProgramWorkload.cluster(world, setup, plan), SimulatedOperator::performAny);
     }
 
     /** Returns {@code certain} and up to three of {@code others}, in a random order. */

@@ -96,10 +96,7 @@ final class EntityInvoker<Command> {
 
     private void requireCompleteState(String id) {
         if (differences.hasOmissions() || !context.isStateTrusted().getAsBoolean()) {
-            throw new TemporaryRejectionException(
-                    "Entity " + id + " of " + key.name()
-                            + " was not changed, because that could lose values: the leader's release lacks a stored field, which its log names, or its state has diverged."
-                            + " Deploy a release that has the field, or declares it as @Removed; see docs/operate/releases.md.");
+            throw context.incompleteState("Entity " + id + " of " + key.name());
         }
     }
 
@@ -180,9 +177,11 @@ final class EntityInvoker<Command> {
             Decision<AppliedEvent<Object>, Object> own = call != null && call.repeat() != null
                     ? Decision.of(entity.state(), call.repeat())
                     : withInitialSignals(() -> runHandler(message));
-            if (message instanceof RequiresAllFields
-                    && found != null
-                    && !own.events().isEmpty()) {
+            if (found != null
+                    && !own.events().isEmpty()
+                    && (message instanceof RequiresAllFields
+                            || (instance.runner().isDurableState()
+                                    && !own.events().get(0).endsLife()))) {
                 requireCompleteState(id);
             }
             if (stashable instanceof FiredTimer timer) {

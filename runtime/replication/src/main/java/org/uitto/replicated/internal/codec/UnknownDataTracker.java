@@ -64,6 +64,13 @@ public final class UnknownDataTracker {
         return upToDateNode;
     }
 
+    /** Returns {@link #upToDateNode}, and forgets it until more data is skipped. */
+    public Optional<NodeId> takeUpToDateNode() {
+        Optional<NodeId> node = upToDateNode;
+        upToDateNode = Optional.empty();
+        return node;
+    }
+
     /**
      * Records missing data.
      *

@@ -326,7 +326,7 @@ public final class CommandDigest {
         Removed removed = type.getAnnotation(Removed.class);
         return new Description(
                 properties,
-                removed == null ? List.of() : List.of(removed.value()),
+                ClassModel.of(type).withoutFields(removed == null ? List.of() : List.of(removed.value())),
                 combine(ofText(type.getName()), definition),
                 properties.stream()
                         .anyMatch(each -> each.name == ofText(each.field.name())

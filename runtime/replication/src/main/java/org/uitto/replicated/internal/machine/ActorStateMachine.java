@@ -22,6 +22,7 @@ import org.uitto.replicated.internal.memory.GrowthCheck;
 final class ActorStateMachine<Command, Event, State> implements StateMachine<Command, Event, State> {
 
     private final ActorSystem<?> system;
+    private final StateMachineContext context;
     private final MutableStateCopier guard;
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final HandlerRunner<Command, Event, State> runner;
@@ -37,6 +38,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
             aware.useMemoryLimit(context.isMemoryFull());
         }
         this.system = context.system();
+        this.context = context;
 
         this.guard = context.changes() == null ? MutableStateCopier.sampling(system) : MutableStateCopier.exact(system);
         guard.reportTo(context.changes());
@@ -64,6 +66,10 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         List<Event> events = decision.events();
         State after = decision.state();
         if (!events.isEmpty()) {
+            if (runner.isDurableState() && !context.isStateTrusted().getAsBoolean()) {
+                throw context.incompleteState(
+                        "The state of " + behavior.getClass().getName());
+            }
             roundTrips.require(events, after);
             decision = decision.withGrowth(() -> growth.growth(state, events, after));
         }

@@ -18,6 +18,7 @@ import org.uitto.replicated.internal.codec.CheckBudget;
  * @param isMemoryFull whether a member of the group has reached its memory limit
  * @param hasMemoryReserve whether work that was accepted earlier may still grow the state
  * @param isStateTrusted whether the committed state is complete, and not known to have diverged
+ * @param onIncompleteState called when a write is {@linkplain #incompleteState rejected}, so that a node with the complete state can lead
  * @param isDisputed whether the replicas' states differ, and none has a majority
  * @param changes receives every change that a handler makes to a state; null except in the test kit
  * @param storage null without a replica
@@ -30,6 +31,7 @@ public record StateMachineContext(
         BooleanSupplier isMemoryFull,
         BooleanSupplier hasMemoryReserve,
         BooleanSupplier isStateTrusted,
+        Runnable onIncompleteState,
         BooleanSupplier isDisputed,
         MutableStateCopier.@Nullable Listener changes,
         StateStore.@Nullable Setup storage) {
@@ -43,9 +45,19 @@ public record StateMachineContext(
                 () -> false,
                 () -> true,
                 () -> true,
+                () -> {},
                 () -> false,
                 null,
                 null);
+    }
+
+    /** Returns the rejection of a write that would replace the whole state of {@code subject} by an incomplete one. */
+    public TemporaryRejectionException incompleteState(String subject) {
+        onIncompleteState.run();
+        return new TemporaryRejectionException(
+                subject
+                        + " was not changed, because that could lose values: the leader's release lacks a stored field, which its log names, or its state has diverged."
+                        + " During a rolling update, retry the command. Otherwise deploy a release that has the field, or declares it as @Removed; see docs/operate/releases.md.");
     }
 
     public boolean hasThirdVersion() {
@@ -69,6 +81,7 @@ public record StateMachineContext(
                 isMemoryFull,
                 hasMemoryReserve,
                 isStateTrusted,
+                onIncompleteState,
                 isDisputed,
                 listener,
                 storage);

@@ -47,6 +47,14 @@ final class OldVersionLeaderStepDown {
         context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), new RetryOutdatedTransfer(term));
     }
 
+    /** Transfers leadership to the node whose values a write would have lost. Tries that once, because that node may have been rolled back too. */
+    void onRejectedWrite() {
+        applied.skipped()
+                .takeUpToDateNode()
+                .filter(node -> !node.equals(self))
+                .ifPresent(node -> raft.tell(new TransferLeadership(Optional.of(node))));
+    }
+
     /** Returns the error to report to the operator, if any. */
     Optional<String> error() {
         return applied.skipped().isBehind()

@@ -135,6 +135,7 @@ final class OldVersionTracker implements VersionObserver {
         StateStore.Versions stored = applied.storeVersions();
         boolean hasOldStates = !replacedAtIndex.isEmpty() || !stored.onDisk().isEmpty();
         boolean hasOldData = hasOldStates
+                || (classes.removals().hasAccepted() && !applied.isReplaying())
                 || (classes.facts().hasOlderData()
                         && !applied.isReplaying()
                         && applied.codec().protocolVersion() >= ProtocolVersion.SIXTH)

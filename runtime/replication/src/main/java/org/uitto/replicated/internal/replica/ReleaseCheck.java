@@ -3,6 +3,8 @@ package org.uitto.replicated.internal.replica;
 import java.util.List;
 import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.schema.FieldRemovals;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 
@@ -13,10 +15,25 @@ import org.uitto.replicated.internal.machine.UnreadableValues;
 final class ReleaseCheck {
     private final ReplicaContext<?, ?, ?> replica;
     private boolean hasLogged;
+    private boolean knowsProtocolVersion;
     private UnreadableValues causeOfHalt = UnreadableValues.NONE;
 
     ReleaseCheck(ReplicaContext<?, ?, ?> replica) {
         this.replica = replica;
+    }
+
+    /** Selects the rules for removed fields by the group's protocol version. Must precede the reading of its data. */
+    void beforeNotice() {
+        if (!knowsProtocolVersion) {
+            FieldRemovals removals =
+                    KryoCodec.get(replica.actor.getSystem()).versions().removals();
+            knowsProtocolVersion = replica.setup.version().isKnown();
+            if (replica.setup.version().isAtLeast(ProtocolVersion.SIXTH)) {
+                removals.onUpgradedGroup();
+            } else if (knowsProtocolVersion) {
+                removals.onOlderGroup();
+            }
+        }
     }
 
     /** Records that the replica halts, because its code cannot apply an entry or restore a snapshot. */

@@ -131,6 +131,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     private Receive<ReplicaInput> allCases() {
         ReceiveBuilder<ReplicaInput> frequent = newReceiveBuilder()
                 .onMessage(FromRaft.class, message -> {
+                    replica.release.beforeNotice();
                     replica.notices.add(message.notice());
                     return handleNotices(this);
                 })

@@ -116,6 +116,7 @@ final class ReplicaContext<Command, Event, State> {
                         memory::isReached,
                         memory::hasReserve,
                         this::isStateTrusted,
+                        this::onIncompleteState,
                         this::isDisputed,
                         null,
                         new StateStore.Setup(
@@ -242,6 +243,10 @@ final class ReplicaContext<Command, Event, State> {
         return repair.error().isEmpty() ? applied.handOver() : Optional.empty();
     }
 
+    private void onIncompleteState() {
+        execute(outdatedLeader::onRejectedWrite);
+    }
+
     private boolean isDisputed() {
         return repair.dispute().isPresent();
     }
@@ -271,7 +276,7 @@ final class ReplicaContext<Command, Event, State> {
                 .warn(
                         "Node {} skips {}, which a newer version of the application has written{}. The log keeps the data, and this node"
                                 + " recovers it once it runs that version. Update it, or declare a field that is no longer needed with @Removed."
-                                + " A whole state that this node persists as the leader, as a DurableStateBehavior does, replaces such values for good.",
+                                + " Until then, it rejects writes that replace a whole state, as those of a DurableStateBehavior do.",
                         setup.self(),
                         omission.text(),
                         applied.skipped()

@@ -492,7 +492,9 @@ public final class CommittedState<Event, State> {
                     .get(EntryMetadata.VIEW_CHECKSUMS)
                     .ifPresent(views -> store().ifPresent(store -> store.restoreBuiltViews(views)));
         } catch (CodecException e) {
-            reader.skip(Extent.STATE, reader.unknownIn(e, index));
+            if (!reader.skipped.needsOtherSnapshot()) {
+                reader.skip(Extent.STATE, reader.unknownIn(e, index));
+            }
         }
     }
 

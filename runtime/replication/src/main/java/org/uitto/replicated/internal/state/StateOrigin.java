@@ -8,6 +8,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.SchemaVersion;
 import org.uitto.kryo.SerializerBindings;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.log.NodeId;
@@ -121,7 +122,10 @@ record StateOrigin(ValueCodec codec, GroupClasses classes) {
                 !ClassVersions.mayMigrate(type) ? 0 : RecordAnalysis.computesComponents(type) ? 2 : 1,
                 type.isRecord() ? type.getRecordComponents().length : 0,
                 type.isAnnotationPresent(Removed.class)
-                        ? type.getAnnotation(Removed.class).value().length
+                        ? ClassModel.of(type)
+                                .withoutFields(List.of(
+                                        type.getAnnotation(Removed.class).value()))
+                                .size()
                         : 0);
     }
 }

@@ -73,10 +73,12 @@ record JacksonSchemas(ExtendedActorSystem system) {
                             + " is no longer bound to Jackson, which therefore refuses it. List it in pekko.serialization.jackson.allowed-class-prefix.");
         }
 
-        List<String> differences =
-                isMigrated ? List.of() : new JacksonStructure(mapper).differences(line.group(4), type);
+        if (isMigrated) {
+            return Optional.empty();
+        }
+        List<String> differences = new JacksonStructure(mapper).differences(line.group(4), type);
         return differences.isEmpty()
-                ? Optional.empty()
+                ? new JacksonStructure(mapper).skippedMigration(line.group(4), type)
                 : Optional.of(String.join("; ", differences)
                         + ". Declare an old name with @JsonAlias, and a removed property with @Removed; or "
                         + migrate + " convert the data.");

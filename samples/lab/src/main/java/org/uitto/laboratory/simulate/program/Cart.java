@@ -87,7 +87,7 @@ record Cart(
         Action action = command.action();
         Kind kind = action.kind();
         Function<State, StatusReply<View>> reply = after -> StatusReply.success(viewOf(after, action, sequenceNr));
-        if (state.lacksValue() && !program.logsStates() && !program.has(Operation.UPGRADE)) {
+        if (state.lacksValue() && !program.has(Operation.UPGRADE)) {
             return effects.reply(command.replyTo(), StatusReply.success(viewOf(LOST, action, sequenceNr)));
         } else if (kind == Kind.GET) {
             return effects.reply(command.replyTo(), reply.apply(state));

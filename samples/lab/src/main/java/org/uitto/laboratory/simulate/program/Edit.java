@@ -10,6 +10,8 @@ enum Edit {
     /** A constructor, or a {@code JacksonMigration}, fills the new field from the old one. */
     FILL_FIELD,
     REMOVE_MIGRATION,
+    /** The rollback of an undeclared migration needs {@code @NotMigrated} for data from before the new field. */
+    DECLARE_NOT_MIGRATED,
     REMOVE_JDK_FIELD,
     CLASS_TO_RECORD,
     WIDEN_TO_LONG,
@@ -59,7 +61,7 @@ enum Edit {
             case ADD_CLASS, USE_CONSTANT -> program.has(Feature.MESSAGES);
             case RENAME_FIELD, RENAME_CONSTANT, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
             case REMOVE_IDS -> program.has(Feature.NO_IDS);
-            case BUG -> false;
+            case BUG, DECLARE_NOT_MIGRATED -> false;
             default -> true;
         };
     }

@@ -279,6 +279,8 @@ final class HistoryChecker {
             return isStashFull
                     || kind == Kind.FAIL
                     || request.action.equals(Action.breakingView(request.action.id()))
+                    || (request.mayMeetOlderRelease
+                            && String.valueOf(failure.getMessage()).contains("could lose values"))
                     || mayDropStash(request);
         }
         boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;

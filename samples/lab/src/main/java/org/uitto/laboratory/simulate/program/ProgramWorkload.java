@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
@@ -79,7 +80,7 @@ public final class ProgramWorkload implements Workload {
     private boolean hasForeignNodes;
     private boolean isReceiverFailing;
 
-    private ProgramWorkload(Program program, EntityCluster cluster) {
+    private ProgramWorkload(Program program, EntityCluster cluster, @Nullable ReleasePlan plan) {
         this.world = cluster.world();
         this.program = program;
         this.cluster = cluster;
@@ -87,22 +88,29 @@ public final class ProgramWorkload implements Workload {
         this.client = new ProgramRequests(program, cluster);
         this.views = new ViewChecker(program, cluster);
         this.unique = new UniqueChecker(program, cluster);
-        this.rollouts = new Rollouts(program, cluster, random);
+        this.rollouts = new Rollouts(program, cluster, random, plan);
         Stream.concat(Stream.of(program.style(), program.state()), program.features().stream())
                 .forEach(choice -> cluster.count("PROGRAM: " + choice));
     }
 
     /** Returns a cluster with the program of the world's seed. The setup must keep all events. */
-    public static EntityCluster cluster(World world, ClusterSetup setup) {
-        Program drawn = Program.generate(world.random("program"), setup.operations());
+    public static EntityCluster cluster(World world, ClusterSetup setup, @Nullable ReleasePlan plan) {
+        SeededRandom choices = world.random("program");
+        Program drawn = Stream.generate(() -> Program.generate(choices, setup.operations()))
+                .filter(each -> plan == null || plan.suits(each))
+                .findFirst()
+                .orElseThrow();
         Program program =
                 setup.groups() == 1 && world.random("unique keys").chance(0.5) ? drawn.withUniqueKeys() : drawn;
         return new EntityCluster(
                 world,
                 setup,
                 Cart.KEY,
-                Rollouts.firstRelease(program, world.random("first release")).config(),
-                cluster -> new ProgramWorkload(program, cluster));
+                (plan == null
+                                ? Rollouts.firstRelease(program, world.random("first release"))
+                                : new Release(program, plan.first))
+                        .config(),
+                cluster -> new ProgramWorkload(program, cluster, plan));
     }
 
     @Override
@@ -187,8 +195,27 @@ public final class ProgramWorkload implements Workload {
         }
         sentSinceCheck = Math.min(sentSinceCheck, MAX_REQUESTS_PER_CHECK / 2);
         rollouts.deployNext();
-        rollouts.mayRollBackDuringSplit(() -> checkService(operator()));
+        long startNanos = world.nowNanos();
+        rollouts.mayRollBackDuringSplit(this::checkOlderRelease);
+        if (program.style() == Program.Style.DURABLE_STATE && world.nowNanos() > startNanos) {
+            client.requests.forEach(request ->
+                    request.mayMeetOlderRelease |= request.isInProgress() || request.failedNanos >= startNanos);
+        }
         return CompletableFuture.completedFuture(true);
+    }
+
+    /** A release that skips a field serves all entities, but must not replace a durable state that has a value in it. */
+    private void checkOlderRelease() {
+        checkService(operator());
+        for (String id : program.style() == Program.Style.DURABLE_STATE ? client.entityIds : List.<String>of()) {
+            View state = awaitReply(operator(), id, Kind.GET);
+            if (state.sum() != 0 && !state.isPaused()) {
+                Request write = client.send(operator(), id, Kind.ADD);
+                world.runUntil(() -> !write.isInProgress(), EntityCluster.LIMIT);
+                HistoryChecker.require(!write.isConfirmed(), "An older release has overwritten a field", write);
+                cluster.count("OUTCOME: NEWER FIELD KEPT");
+            }
+        }
     }
 
     /** A wrong clock lets keys expire. The model cannot explain the events of a leader whose state is corrupt. */

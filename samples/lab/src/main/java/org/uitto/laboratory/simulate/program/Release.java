@@ -69,7 +69,7 @@ public final class Release {
                         "Sum",
                         sumVersion(),
                         "Alarm",
-                        version(Edit.REMOVE_JDK_FIELD),
+                        program.logsStates() && !has(Edit.REMOVE_JDK_FIELD) ? 3 : version(Edit.REMOVE_JDK_FIELD),
                         "Last",
                         version(Edit.RENAME_FIELD),
                         "Pair",
@@ -91,10 +91,12 @@ public final class Release {
 
     private int sumVersion() {
         int version = version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION);
-        if (program.has(Feature.DECLARED_VERSIONS)) {
+        if (version == 3 && program.logsStates()) {
+            return program.has(Feature.DECLARED_VERSIONS) ? 9 : 8;
+        } else if (program.has(Feature.DECLARED_VERSIONS)) {
             return has(Edit.FILL_FIELD) ? version + 2 : version;
         }
-        return version == 2 && !program.has(Feature.JACKSON) ? 7 : version;
+        return version == 2 && has(Edit.DECLARE_NOT_MIGRATED) ? 7 : version;
     }
 
     static Release of(ActorSystem<?> system) {

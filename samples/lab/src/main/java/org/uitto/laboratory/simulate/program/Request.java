@@ -35,6 +35,9 @@ final class Request {
     /** Whether a crash or a pause of its sender may explain a timeout. */
     boolean isAbandoned;
 
+    /** Whether a leader that skips a field of durable states may have handled it. */
+    boolean mayMeetOlderRelease;
+
     /** Whether a restore or a recovery may have undone it. */
     boolean mayBeUndone;
     /** Whether a recovery may have undone only one side of its messages. */

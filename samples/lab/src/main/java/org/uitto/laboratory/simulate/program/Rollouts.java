@@ -13,6 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
 import org.uitto.entity.Split.Phase;
@@ -45,11 +46,13 @@ final class Rollouts {
     private final EntityCluster cluster;
     private final OperatorCommands commands;
     private final SeededRandom random;
+    private final @Nullable ReleasePlan plan;
     private final Map<Set<Edit>, SimulatedSystem> systems = new HashMap<>();
     private Optional<NodeId> refusedCanary = Optional.empty();
     private boolean hasRolledBackFill;
 
-    Rollouts(Program program, EntityCluster cluster, SeededRandom random) {
+    Rollouts(Program program, EntityCluster cluster, SeededRandom random, @Nullable ReleasePlan plan) {
+        this.plan = plan;
         this.program = program;
         this.cluster = cluster;
         this.commands = cluster.commands();
@@ -95,7 +98,8 @@ final class Rollouts {
 
     /** Deploys a release with a few edits, and may roll it back. A faulty one may come first. */
     void deployNext() {
-        if (random.chance(0.8)) { // Otherwise the next release probably computes all states from the log.
+        if (chooses(
+                0.8, ReleasePlan.values())) { // Otherwise the next release probably computes all states from the log.
             forEachReplica(this::requestSnapshot);
             cluster.world().runFor(Duration.ofMillis(500));
         }
@@ -103,14 +107,16 @@ final class Rollouts {
         if (!cluster.setup().hasFaults()
                 && cluster.setup().members().size() > 1
                 && !program.has(Operation.UPGRADE)
-                && random.chance(0.4)) {
+                && chooses(0.4, ReleasePlan.FAULTY_CANARY)) {
             deployFaulty();
         }
         Set<Edit> before = current();
         Set<Edit> next = current();
         double othersChance = random.chance(0.5) ? 0 : 0.5; // One edit can mask the bugs of another.
         for (Edit edit : possibleEdits(program, before)) {
-            if (mayDeploy(edit) && random.chance(MIGRATION.contains(edit) ? 0.9 : othersChance)) {
+            if (plan != null
+                    ? plan.steps.contains(edit)
+                    : mayDeploy(edit) && random.chance(MIGRATION.contains(edit) ? 0.9 : othersChance)) {
                 cluster.count("RELEASE: " + edit);
                 next.add(edit);
             }
@@ -132,16 +138,16 @@ final class Rollouts {
         boolean fills = next.contains(Edit.FILL_FIELD) && !before.contains(Edit.FILL_FIELD);
         // Only protocol version 6 records what a rollback of these edits needs.
         boolean mayRollBack = !program.has(Operation.UPGRADE) || !(removes || fills);
-        boolean isCanary = mayRollBack && random.chance(0.2);
+        boolean isCanary = mayRollBack && chooses(0.2, ReleasePlan.FILLED_CANARY);
         List<NodeId> updated =
                 isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
         deploy(next, updated);
         addedType.check();
-        if (isCanary || (mayRollBack && random.chance(0.3))) {
+        if (isCanary || (mayRollBack && chooses(0.3, ReleasePlan.REMOVAL, ReleasePlan.UNUSED_FIELD))) {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
             cluster.faults().handOver();
             cluster.clients().burstSoon(4);
-            if (random.chance(0.5)) {
+            if (chooses(0.5, ReleasePlan.values())) {
                 forEachReplica(this::requestSnapshot);
             }
             cluster.world().runFor(Duration.ofMillis(random.between(1, 3_000)));
@@ -151,6 +157,12 @@ final class Rollouts {
                     && !cluster.setup().hasFaults()
                     && cluster.setup().members().size() > 2
                     && !program.has(Operation.MOVE);
+            if (fills && needsNotMigrated() && before.add(Edit.DECLARE_NOT_MIGRATED)) {
+                cluster.count("RELEASE: " + Edit.DECLARE_NOT_MIGRATED);
+                updated = Stream.concat(updated.stream(), machines.stream())
+                        .distinct()
+                        .toList();
+            }
             if (!deploy(before, updated, removes && !hasCompletePeer)) {
                 cluster.count("RELEASE: ROLLBACK REFUSED");
                 cluster.nodes().forEach(node -> restart(node, next));
@@ -163,6 +175,18 @@ final class Rollouts {
             }
             addedType.check();
         }
+    }
+
+    /** Draws a choice. A run with a plan makes it only if that is one of {@code plans}. */
+    private boolean chooses(double probability, ReleasePlan... plans) {
+        return plan == null ? random.chance(probability) : List.of(plans).contains(plan);
+    }
+
+    /** Returns whether Kryo may have stored states without the field that an undeclared migration fills. */
+    private boolean needsNotMigrated() {
+        return !program.has(Feature.DECLARED_VERSIONS)
+                && !program.has(Feature.JACKSON)
+                && systems.keySet().stream().anyMatch(edits -> !edits.contains(Edit.ADD_FIELD));
     }
 
     /** The faults and the operator's actions look after the groups of one type only. */
@@ -208,6 +232,7 @@ final class Rollouts {
         }
         cluster.count("RELEASE: ROLLED BACK DURING A SPLIT");
         cluster.clients().setIdle(true);
+        forEachReplica(this::awaitMigration);
         forEachReplica((group, node) -> cluster.retry("No snapshot was taken", () -> requestSnapshot(group, node)));
         commands.process().entities().split(slice, TIMEOUT);
         Supplier<Optional<Split>> pending = () -> cluster.invariants().layout().pending();
@@ -235,8 +260,10 @@ final class Rollouts {
         commands.awaitMembers(group);
         NodeId canary = Draws.any(random, membersOf(group));
         boolean maySkip = systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.FILL_FIELD))
-                && (program.has(Feature.DECLARED_VERSIONS) || program.has(Feature.JACKSON));
-        boolean skips = maySkip && random.chance(0.6);
+                && (program.has(Feature.DECLARED_VERSIONS)
+                        || program.has(Feature.JACKSON)
+                        || systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.ADD_FIELD)));
+        boolean skips = maySkip && chooses(0.6);
         cluster.count(skips ? "RELEASE: SKIPPED MIGRATION" : "RELEASE: " + Edit.BUG);
         if (skips) {
             cluster.retry("No snapshot was taken", () -> requestSnapshot(group, canary));

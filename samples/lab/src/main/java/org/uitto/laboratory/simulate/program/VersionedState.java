@@ -332,6 +332,39 @@ public record VersionedState(
         }
     }
 
+    /** Like {@link Sum3}, but also reads the states that {@link Sum4} has logged. */
+    @Removed("value")
+    record Sum8(long value, long negated) {
+        Sum8 {
+            negated = negated == 0 ? -value : negated;
+        }
+
+        static Sum8 of(long value) {
+            return new Sum8(value, 0);
+        }
+
+        long sum() {
+            return -negated;
+        }
+    }
+
+    /** Like {@link Sum8}, with a declaration. */
+    @SchemaVersion(2)
+    @Removed("value")
+    record Sum9(long value, long negated) {
+        Sum9 {
+            negated = negated == 0 ? -value : negated;
+        }
+
+        static Sum9 of(long value) {
+            return new Sum9(value, 0);
+        }
+
+        long sum() {
+            return -negated;
+        }
+    }
+
     /** Has the application's only field of a JDK value class. */
     record Alarm1(@Nullable Currency currency, long millis) {
         boolean lacksValue() {
@@ -344,6 +377,7 @@ public record VersionedState(
     }
 
     @Removed("currency")
+    @NotMigrated("currency")
     record Alarm2(long millis) {
         boolean lacksValue() {
             return false;
@@ -351,6 +385,18 @@ public record VersionedState(
 
         static Alarm2 of(long millis) {
             return new Alarm2(millis);
+        }
+    }
+
+    /** Has stopped using the field, so it also reads the states that {@link Alarm2} has logged. */
+    @Removed("currency")
+    record Alarm3(@Nullable Currency currency, long millis) {
+        boolean lacksValue() {
+            return false;
+        }
+
+        static Alarm3 of(long millis) {
+            return new Alarm3(Currency.getInstance("EUR"), millis);
         }
     }
 

@@ -20,7 +20,7 @@ class ProgramRequestsTest {
     void theReadsOfAKilledClientDoNotKeepARunFromSettling() {
         World world = World.ofSeed(1);
         ClusterSetup setup = ClusterSetup.drawn(world.random("setup"), List.of(), 0, 0, true, ProtocolVersion.PRESENT);
-        EntityCluster cluster = ProgramWorkload.cluster(world, setup);
+        EntityCluster cluster = ProgramWorkload.cluster(world, setup, null);
         ClusterSimulation.run(cluster, operator -> {}); // Only deletes the temporary folder.
         ProgramRequests client = new ProgramRequests(Program.generate(world.random("requests"), List.of()), cluster);
         EntityProcess sender = cluster.startClient(cluster.nodes());

@@ -1,0 +1,82 @@
+package org.uitto.samples;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.Removed;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.KeepEvents;
+import org.uitto.replicated.ReplicatedBehavior;
+
+/** An application that also runs with the jar of version 0.5. Its settings select one version of its event. */
+final class PaymentNode {
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final EntityTypeKey<Pay> KEY = EntityTypeKey.create(Pay.class, "Payment");
+    static final String REPLY = "reply: ";
+
+    /** Only reads if {@code net} is 0. */
+    record Pay(long net, ActorRef<String> replyTo) implements KryoSerializable {}
+
+    record WithFee(long net, long fee) implements KryoSerializable {}
+
+    @Removed("fee")
+    record WithTip(long net, long tip) implements KryoSerializable {}
+
+    @KeepEvents
+    private static final class Payment extends ReplicatedBehavior<Pay, Object, Object> {
+        @Override
+        protected Object emptyState() {
+            return "";
+        }
+
+        @Override
+        protected CommandHandler<Pay, Object, Object> commandHandler() {
+            return (state, pay) -> pay.net() == 0
+                    ? Effect().reply(pay.replyTo(), state.toString())
+                    : Effect().persist(new WithFee(pay.net(), 3)).thenReply(pay.replyTo(), Object::toString);
+        }
+
+        @Override
+        protected EventHandler<Object, Object> eventHandler() {
+            return (state, event) -> event;
+        }
+    }
+
+    private PaymentNode() {}
+
+    static ActorSystem<Void> start(String settings) {
+        ActorSystem<Void> system =
+                ActorSystem.create(Behaviors.empty(), "uitto", ConfigFactory.load(ConfigFactory.parseString(settings)));
+        if (settings.contains("data-directory")) {
+            ClusterSharding.get(system).init(Entity.of(KEY, context -> new Payment()));
+        }
+        return system;
+    }
+
+    static String pay(ActorSystem<?> system, long net) {
+        return ClusterSharding.get(system)
+                .entityRefFor(KEY, "anna")
+                .<String>ask(replyTo -> new Pay(net, replyTo), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
+
+    /** Takes the settings and an amount, prints the reply, and runs until its input ends. */
+    public static void main(String[] arguments) throws IOException {
+        ActorSystem<Void> system = start(arguments[0]);
+        try {
+            System.out.println(REPLY + pay(system, Long.parseLong(arguments[1])));
+            System.in.readAllBytes();
+        } finally {
+            system.terminate();
+        }
+    }
+}

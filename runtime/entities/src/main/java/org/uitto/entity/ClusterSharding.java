@@ -24,6 +24,7 @@ import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.ViewReader;
+import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.Consistency;
@@ -89,6 +90,7 @@ public final class ClusterSharding implements Extension {
         EntityTypeKey<Command> key = entity.typeKey();
         Raft raft = Raft.get(system);
         EntityInspector<Command> inspector = entity.inspect(system);
+        ConstraintGate.install(groupsOf(key), entity.constraints());
         if (raft.node().isPresent()) {
             List<Class<?>> classes = inspector.hostedClasses();
             inspector.logIfUninspected();
@@ -106,6 +108,16 @@ public final class ClusterSharding implements Extension {
         return entity.extractor()
                 .map(router::host)
                 .orElseGet(() -> router.host().unsafeUpcast().narrow());
+    }
+
+    /**
+     * Returns the reference that routes the commands of a type. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public ActorRef<EntityCommand<Object>> routerOf(EntityTypeKey<?> typeKey) {
+        return groupsOf(typeKey).host();
     }
 
     private synchronized void addType(EntityTypeInfo type) {

@@ -227,6 +227,10 @@ public final class Entity<Command, E> {
                 settings);
     }
 
+    List<Unique<?>> constraints() {
+        return constraints;
+    }
+
     boolean hasConstraints() {
         return !constraints.isEmpty();
     }

@@ -94,6 +94,8 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(UniqueCommand.Inspect.class, 912);
         registrations.register(UniqueCommand.Listing.class, 913);
         registrations.register(UniqueCommand.AllowRemoval.class, 914);
+        registrations.register(UniqueCommand.GetEnforcement.class, 915);
+        registrations.register(UniqueCommand.Enforcement.class, 916);
         registrations.register(RebuildCommand.Export.class, 890);
         registrations.register(RebuildCommand.States.class, 891);
         registrations.register(RebuildCommand.EventRange.class, 892);

@@ -25,6 +25,7 @@ import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.internal.admin.SplitChecks.Participation;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.internal.divergence.ReleaseId;
 
 /**
  * Runs this node's replicas of the groups of an entity type: the first immediately, the others once the layout names
@@ -73,6 +74,9 @@ final class HostedEntityType<Command> {
         this.configuredCount = entity.groups(system.settings().config());
         this.coordinator = new SplitCoordinator(node, key);
         this.autoSplitter = new AutoSplitter(router, key);
+        if (entity.hasConstraints()) {
+            var unused = ReleaseId.of(system); // The first call reads the class path, which must not block a replica.
+        }
     }
 
     /**

@@ -23,6 +23,7 @@ import org.uitto.entity.internal.routing.ViewReader;
 import org.uitto.entity.internal.split.SplitRequest;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.kryo.KryoCodec;
@@ -85,6 +86,7 @@ public final class SimulatedEntityType<Command> {
     public SimulatedEntityType(Raft raft, Entity<Command, ?> entity) {
         this.entity = entity;
         this.router = new EntityTypeRouter(new EntityNode(raft), entity.typeKey(), EntityCommands::routingIdOf);
+        ConstraintGate.install(router, entity.constraints());
     }
 
     /** Makes the {@link ClusterSharding} of {@code system} send through the type that {@code ofRunningNode} returns. */

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -18,6 +17,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.internal.routing.ViewReader;
+import org.uitto.entity.internal.view.KeyCodec;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.replicated.Consistency;
@@ -86,12 +86,12 @@ public final class ViewQuery<Value> {
      * @throws IllegalArgumentException otherwise
      */
     public ViewQuery<Value> prefixes(Collection<Key> prefixes) {
-        Set<Key> different = new TreeSet<>(prefixes);
-        requireInRange("The number of prefixes", different.size(), 0, MAX_PREFIXES);
-        if (different.stream().map(key -> key.parts().size()).distinct().count() > 1) {
+        List<byte[]> encoded =
+                prefixes.stream().sorted().distinct().map(Key::toBytes).toList();
+        requireInRange("The number of prefixes", encoded.size(), 0, MAX_PREFIXES);
+        if (encoded.stream().map(KeyCodec::partCount).distinct().count() > 1) {
             throw new InvalidArgumentException("The prefixes of a query must all have the same number of parts");
         }
-        List<byte[]> encoded = different.stream().map(Key::toBytes).toList();
         requireInRange(
                 "The size of all prefixes in bytes",
                 encoded.stream().mapToInt(bytes -> bytes.length).sum(),

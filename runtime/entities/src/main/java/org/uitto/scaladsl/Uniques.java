@@ -1,5 +1,6 @@
 package org.uitto.scaladsl;
 
+import java.util.Objects;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
@@ -14,6 +15,11 @@ public final class Uniques {
     /** Defines a constraint whose function returns an {@code Option}; see {@link Unique#of}. */
     public static <State> Unique<State> of(
             EntityTypeKey<?> typeKey, String name, int version, Function1<State, Option<Key>> function) {
-        return Unique.of(typeKey, name, version, state -> OptionConverters.toJava(function.apply(state)));
+        return Unique.of(
+                typeKey,
+                name,
+                version,
+                state -> OptionConverters.toJava(Objects.requireNonNull(
+                        function.apply(state), "The function of a unique constraint returned null instead of None")));
     }
 }

@@ -62,7 +62,7 @@ class RequestAuthorizationTest {
         ReplicaInput.ReadBatch ReplicaInput.RequestTransfer ReplicaInput.TakeSnapshot
         SplitCommand.CountSlices SplitCommand.EraseMoved SplitCommand.GetLayout SplitCommand.GetSlices
         SplitCommand.ListSlices SplitCommand.MoveSlices SplitCommand.ReleaseSlices SplitCommand.UpdateSplit
-            UniqueCommand.Lookup
+            UniqueCommand.GetEnforcement UniqueCommand.Lookup
             ViewRequest
         """;
 

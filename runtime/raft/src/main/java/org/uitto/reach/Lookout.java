@@ -81,7 +81,9 @@ public final class Lookout {
                 blocking.execute(() -> diagnoses.put(
                         contact, certificates.obstacle(contact.toString()).orElseGet(() -> noReplyMessage(contact))));
             } else if (hosted.contains(group)) {
-                diagnoses.put(contact, "it runs a replica, but knows no leader; is a majority of the members up?");
+                diagnoses.put(
+                        contact,
+                        "it runs a replica, which is too busy to reply in time, or has no leader; check its load, and that a majority of the members is up");
             } else {
                 diagnoses.put(
                         contact,

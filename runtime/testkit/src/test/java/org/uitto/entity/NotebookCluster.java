@@ -126,6 +126,13 @@ final class NotebookCluster extends SimulatedCluster {
         });
     }
 
+    /** Gives the nodes another release at their next start. */
+    void release(String name, List<NodeId> updated) {
+        var next = world().boot(SimulationConfig.of(
+                ConfigFactory.parseMap(Map.of("uitto.release", name)).withFallback(Notebook.REGISTRATIONS)));
+        updated.forEach(node -> update(node, next));
+    }
+
     void restartAll() {
         nodes().forEach(this::restart);
         settle();

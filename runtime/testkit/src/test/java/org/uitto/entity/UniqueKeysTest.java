@@ -72,7 +72,11 @@ class UniqueKeysTest {
     }
 
     private CompletionStage<Integer> send(String id, String line) {
-        return cluster.client().ask(id, replyTo -> new Notebook.Write(line, replyTo), TIMEOUT);
+        return sendFrom(CLIENT, id, line);
+    }
+
+    private CompletionStage<Integer> sendFrom(NodeId sender, String id, String line) {
+        return cluster.on(sender).ask(id, replyTo -> new Notebook.Write(line, replyTo), TIMEOUT.plusSeconds(5));
     }
 
     private int write(String id, String line) {
@@ -314,8 +318,97 @@ class UniqueKeysTest {
         assertDuplicate(send("new", "rare"));
     }
 
+    private void restartWith(NodeId node, Unique<?>... constraints) {
+        cluster.constraints.put(node, constraints);
+        cluster.restart(node);
+        cluster.settle();
+    }
+
+    private void elect(NodeId node) {
+        cluster.join(cluster.processOf(node)
+                .orElseThrow()
+                .raft()
+                .operations()
+                .transferLeadership(Notebook.KEY.group(), Optional.of(node), TIMEOUT));
+    }
+
     @Test
-    void duplicatesFromBeforeTheFirstDeclaringLeaderAreReported() {
+    void aLargeTypeTakesNoKeyUntilANewReleaseHasConfirmedItsIndex() {
+        start(false, LAST);
+        create(10_100, i -> "x" + i);
+        write(cluster.list(1_000).get(10_099), "RARE");
+        NodeId old = cluster.leader();
+        NodeId updated = cluster.follower();
+        cluster.release("second", List.of(updated));
+        restartWith(updated, lastLine(1, line -> line.toLowerCase(Locale.ROOT)));
+
+        elect(updated);
+        var free = send("other", "free");
+        assertDuplicate(send("new", "rare"));
+        assertEquals(1, cluster.join(free));
+
+        elect(old); // It has verified the index before. This pass takes too long to wait for.
+        assertEquals(2, write("id-1", "x1"));
+        var late = send("new", "RARE");
+        cluster.world().node(old).clock().jump(Duration.ofSeconds(3).toNanos());
+        assertFails(UniqueUnavailable.class, "new release", late);
+        cluster.settle();
+        assertDuplicate(send("new", "RARE"));
+        assertEquals(List.of(), conflicts());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeclaringNodeTakesTheLeadershipBeforeItsFirstCommandOrLookup(boolean isOnDisk) {
+        start(isOnDisk);
+        write("a", "X");
+        NodeId first = cluster.follower();
+        restartWith(first, LAST);
+
+        assertDuplicate(sendFrom(first, "b", "X"));
+        assertDuplicate(send("b", "X"));
+
+        Unique<Lines> lowerCase = lastLine(2, line -> line.toLowerCase(Locale.ROOT));
+        NodeId second = cluster.follower();
+        restartWith(second, lowerCase);
+        assertEquals(
+                Optional.of("a"),
+                cluster.join(cluster.on(second).constraints().lookup(lowerCase, Key.of("x"), TIMEOUT)));
+        restartWith(first, LAST);
+        assertDuplicate(sendFrom(first, "b", "x"));
+        assertEquals(second, cluster.leader());
+    }
+
+    @Test
+    void aDeclaringClientSendsNothingUntilTheGroupHasTheConstraint() {
+        start(false);
+        write("a", "x");
+        restartWith(CLIENT, LAST);
+
+        assertFails(UniqueUnavailable.class, "not by the leader", send("b", "x"));
+        assertEquals("x", cluster.show("a"));
+        assertEquals(1, cluster.join(sendFrom(cluster.follower(), "c", "y")));
+
+        var waiting = List.of(send("b", "z"), send("b", "x"), send("b", "w"));
+        deploy(LAST);
+        assertDuplicate(waiting.get(1));
+        assertEquals(List.of(1, 2), List.of(cluster.join(waiting.get(0)), cluster.join(waiting.get(2))));
+    }
+
+    @Test
+    void aDeclaringNodeSendsNothingToAnOldLeaderWithProtocolVersion5() {
+        cluster.settings().initialVersion(ProtocolVersion.FIFTH);
+        start(false);
+        NodeId updated = cluster.follower();
+        restartWith(updated, LAST);
+
+        assertFails(UniqueUnavailable.class, "uitto upgrade", sendFrom(updated, "a", "x"));
+        assertFails(UniqueUnavailable.class, "uitto upgrade", sendFrom(updated, "a", "x"));
+        assertEquals(1, write("a", "x"));
+    }
+
+    @Test
+    void duplicatesOfAnOldSenderAndAnOldLeaderAreReported() {
         start(false);
         write("a", "x");
         declare(LAST);

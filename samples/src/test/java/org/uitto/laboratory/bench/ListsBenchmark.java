@@ -52,6 +52,7 @@ public final class ListsBenchmark {
     private static final int AUTHORS = 5_000;
     private static final int TAGS = 2_000;
     private static final int PAGE_ROWS = 20;
+    private static final int WARM_UP_REQUESTS = 12_000;
     private static final int WRITES_IN_FLIGHT = 2_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final List<Integer> FOLLOWED =
@@ -117,6 +118,7 @@ public final class ListsBenchmark {
                 execute("CREATE INDEX ON articles " + index);
             }
             execute("VACUUM ANALYZE articles");
+            warmUp();
             measure(count, rounds);
         } finally {
             systems.forEach(ActorSystem::terminate);
@@ -256,6 +258,22 @@ public final class ListsBenchmark {
             }
         }
         return values;
+    }
+
+    /** The JIT compiles code that runs once in a request only after thousands of them. These fill no cache of counts. */
+    private void warmUp() throws SQLException {
+        for (int i = 0; i < WARM_UP_REQUESTS; i++) {
+            select(List.of("SELECT title FROM articles ORDER BY created DESC LIMIT " + PAGE_ROWS));
+            for (Records<Article> articles : stores) {
+                page(
+                        i % 2 == 0
+                                ? articles.query(BY_TIME)
+                                : articles.query(BY_AUTHOR)
+                                        .prefixes(IntStream.range(i, i + 30)
+                                                .mapToObj(n -> Key.of(n % AUTHORS))
+                                                .toList()));
+            }
+        }
     }
 
     private void measure(int count, int rounds) throws SQLException {

@@ -71,10 +71,8 @@ record ImportRun(ActorSystem<?> system, ImportTarget target, ImportPlan plan, Im
     }
 
     private CompletionStage<ImportAnswer> ask(String entityId, ImportBatch batch) {
-        return target.ask(
-                entityId,
-                replyTo -> new Import<>(
-                        entityId, plan.source, batch.after(), batch.events(), batch.isEnd() && isLast, replyTo));
+        return target.ask(replyTo ->
+                new Import<>(entityId, plan.source, batch.after(), batch.events(), batch.isEnd() && isLast, replyTo));
     }
 
     private static String reason(Throwable cause) {

@@ -12,7 +12,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.javadsl.Source;
-import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
@@ -57,7 +56,6 @@ final class ImportTarget {
         return withRetries(system, target::layout, System.nanoTime()).thenApply(layout -> target);
     }
 
-    /** Returns the cached layout. If it is stale, the former owner's proxy refreshes it and passes the command on. */
     private CompletionStage<GroupLayout> layout() {
         return EntitySplitting.of(system).knownLayout(key, timeout(system));
     }
@@ -69,25 +67,23 @@ final class ImportTarget {
      * @return fails with an {@link EntitySkippedException} if the command is rejected, and with a
      *     {@link RunFailedException} if the retries time out
      */
-    CompletionStage<ImportAnswer> ask(
-            String entityId, Function<ActorRef<ImportAnswer>, EntityCommand<Object>> command) {
+    CompletionStage<ImportAnswer> ask(Function<ActorRef<ImportAnswer>, EntityCommand<Object>> command) {
         // The first attempt throws for an invalid id, which must not be retried. The layout is cached by now.
         return layout().thenCompose(layout -> {
-            String owner = GroupLayout.nameOf(key, layout.ownerOf(key.sliceOf(entityId)));
-            ActorRef<Object> group = Raft.get(system).ref(Object.class, owner);
+            ActorRef<Object> router = ClusterSharding.get(system).routerOf(key).unsafeUpcast();
             return withRetries(
                     system,
                     () -> CompletionStageConverter.of(
                             system,
                             AskPattern.<Object, ImportAnswer>ask(
-                                    group, command::apply, timeout(system), system.scheduler())),
+                                    router, command::apply, timeout(system), system.scheduler())),
                     System.nanoTime());
         });
     }
 
     /** Deletes an entity and its import position. */
     CompletionStage<Done> forget(String entityId) {
-        return ask(entityId, replyTo -> new EntityCommand.ForgetImport<>(entityId, replyTo))
+        return ask(replyTo -> new EntityCommand.ForgetImport<>(entityId, replyTo))
                 .thenApply(forgotten -> Done.getInstance());
     }
 

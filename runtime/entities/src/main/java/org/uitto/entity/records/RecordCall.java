@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -37,6 +39,9 @@ import org.uitto.replicated.ReplicationException;
 final class RecordCall<T, Result> {
     /** @param executor runs the callbacks, and the function of an update */
     record Options(Duration timeout, Executor executor, Optional<String> key, Optional<String> fingerprint) {}
+
+    /** A replica serves a batch of reads without a pause, and holds all its replies in memory. */
+    private static final int MAX_PARALLEL_READS = 50;
 
     private final ActorSystem<?> system;
     private final EntityTypeKey<RecordCommand<T>> typeKey;
@@ -102,6 +107,26 @@ final class RecordCall<T, Result> {
         EntityRef<RecordCommand<T>> ref = ClusterSharding.get(system).entityRefFor(typeKey, id);
         return onExecutor(ref.<Current<T>>read(Consistency.linearizable(), Get::new, options.timeout()))
                 .thenApply(Current::value);
+    }
+
+    /** Adds the records of {@code ids} to {@code found}, and returns that. */
+    CompletionStage<Map<String, T>> getAll(List<String> ids, Map<String, T> found) {
+        if (ids.isEmpty()) {
+            return completedFuture(Collections.unmodifiableMap(found));
+        }
+        requirePending();
+        List<CompletableFuture<Optional<T>>> reads = ids.stream()
+                .limit(MAX_PARALLEL_READS)
+                .map(id -> get(id).toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(all -> {
+                    for (int i = 0; i < reads.size(); i++) {
+                        String id = ids.get(i);
+                        reads.get(i).join().ifPresent(value -> found.put(id, value));
+                    }
+                    return getAll(ids.subList(reads.size(), ids.size()), found);
+                });
     }
 
     /** Starts again if the owner has given up the key between the two reads. */

@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -127,22 +127,15 @@ public final class Records<T> {
         return run(call -> call.get(id));
     }
 
-    /** Reads up to {@value #MAX_IDS} records in parallel, and returns those that exist, in the order of {@code ids}. They are no snapshot. */
+    /** Reads up to {@value #MAX_IDS} records, and returns those that exist, in the order of {@code ids}. They are no snapshot. */
     public CompletionStage<Map<String, T>> getAll(Collection<String> ids) {
         if (ids.size() > MAX_IDS) {
             throw new InvalidArgumentException(
                     "getAll takes at most " + MAX_IDS + " ids, not " + ids.size() + ". Read them in pages");
         }
-        return run(call -> {
-            Map<String, CompletableFuture<Optional<T>>> reads = new LinkedHashMap<>();
-            ids.forEach(id -> reads.computeIfAbsent(id, absent -> call.get(id).toCompletableFuture()));
-            return CompletableFuture.allOf(reads.values().toArray(CompletableFuture<?>[]::new))
-                    .thenApply(all -> {
-                        Map<String, T> found = new LinkedHashMap<>();
-                        reads.forEach((id, read) -> read.join().ifPresent(value -> found.put(id, value)));
-                        return Collections.unmodifiableMap(found);
-                    });
-        });
+        List<String> different = ids.stream().distinct().toList();
+        different.forEach(this::refFor); // Refuses an invalid id at once.
+        return run(call -> call.getAll(different, new LinkedHashMap<>()));
     }
 
     /** Reads the record that has a unique key. */

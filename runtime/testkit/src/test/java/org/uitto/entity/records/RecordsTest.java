@@ -265,6 +265,27 @@ class RecordsTest {
     }
 
     @Test
+    @Tag("thorough")
+    void aClientGetsManyLargeRecords() {
+        EntityTypeKey<RecordCommand<User>> key = RecordBehavior.typeKey("Large");
+        sharding.init(Entity.of(key, context -> new RecordBehavior<User>(context) {}));
+        List<String> ids =
+                IntStream.range(0, Records.MAX_IDS).mapToObj(i -> "large" + i).toList();
+        User large = new User("", "y".repeat(50_000), 0);
+        Records<User> local = Records.of(system, key);
+        ids.stream().map(id -> local.create(id, large)).toList().forEach(RecordsTest::join);
+        ActorSystem<Void> client = start(Account.class, Map.of("uitto.contact-points.0", address));
+        try {
+            Map<String, User> found = Records.of(client, key).blocking().getAll(ids);
+
+            assertEquals(ids, List.copyOf(found.keySet()));
+            assertTrue(found.values().stream().allMatch(large::equals));
+        } finally {
+            client.terminate();
+        }
+    }
+
+    @Test
     void wrongUseIsRefused() {
         var accounts =
                 Records.of(system, RecordBehavior.<Account>typeKey("User")).blocking();

@@ -119,6 +119,11 @@ public final class EntityCommands {
                 (host, table, command) -> host.uniqueRequests().onLookup(table, command));
         this.<UniqueCommand.Inspect<Object>>defineEffect(
                 UniqueCommand.Inspect.class, wholeGroup(), noOtherKeys(), onlyAsRead());
+        this.<UniqueCommand.GetEnforcement<Object>>define(
+                UniqueCommand.GetEnforcement.class,
+                entity(command -> ""),
+                noOtherKeys(),
+                EntityStateMachine::onGetEnforcement);
         // It must not wait for the mailboxes that it releases.
         this.<UniqueCommand.AllowRemoval<Object>>define(
                 UniqueCommand.AllowRemoval.class,

@@ -211,6 +211,12 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         return unique.requests();
     }
 
+    Decision<EntityEvent, EntityTable> onGetEnforcement(
+            EntityTable entities, UniqueCommand.GetEnforcement<Command> query) {
+        unique.onCommitted(entities); // The protocol version may have advanced since the last entry.
+        return unique.requests().onGetEnforcement(entities, query);
+    }
+
     SplitHandler splits() {
         return splits;
     }
@@ -294,6 +300,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         String id = isRead ? null : activatedBy(command);
         return RebuildHandler.needs(command)
                 || command instanceof EntityRecovery.Recover
+                || command instanceof UniqueCommand.GetEnforcement
                 || (id != null && recovery != null && recovery.ignoresStoredState(entities, id));
     }
 
@@ -302,7 +309,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         String id = activatedBy(command);
         EntityCommand<Command> wait = unique.prerequisite(
                 entities,
-                command instanceof Import<Command> batch ? batch.entityId() : id,
+                command instanceof Import || command instanceof Repair ? EntityEnvelopes.addresseeOf(command) : id,
                 command instanceof ActivationCommand<Command> own && own.isFromStash());
         if (id == null || wait != null) {
             return wait;

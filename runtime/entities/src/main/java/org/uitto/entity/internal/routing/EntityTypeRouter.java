@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -44,6 +45,14 @@ public final class EntityTypeRouter {
     /** The interval at which a layout with splits is checked, because a restore can undo them without any refusal. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
+    /** Buffers the commands of this system until a condition holds. */
+    public interface Gate {
+        ActorRef<Object> ref();
+
+        /** Starts to check the condition, unless it holds or is being checked. */
+        void check();
+    }
+
     private final EntityNode node;
     private final EntityTypeKey<?> key;
     private final Function<Object, @Nullable String> routingIds;
@@ -58,6 +67,7 @@ public final class EntityTypeRouter {
     /** The {@link LocalToken#directCount} of each group before a count that has succeeded. */
     private volatile List<Long> coveredDirectCounts = List.of();
 
+    private volatile @Nullable Gate gate;
     private boolean isChecking;
     private @Nullable ActorRef<Object> extractingHost;
 
@@ -86,7 +96,19 @@ public final class EntityTypeRouter {
 
     /** Returns a reference that accepts commands for all entities of the type. */
     public <Command> ActorRef<EntityCommand<Command>> host() {
-        return router.ref().narrow();
+        Gate first = gate;
+        return (first == null ? router.ref() : first.ref()).narrow();
+    }
+
+    /** Creates a gate from the destination of its commands, unless there is one. */
+    public synchronized void useGate(Function<ActorRef<Object>, Gate> factory) {
+        if (gate == null) {
+            gate = factory.apply(router.ref());
+        }
+    }
+
+    public Optional<Gate> gate() {
+        return Optional.ofNullable(gate);
     }
 
     /** Returns a reference that accepts the messages of an extractor. As in Pekko, that of the first call stays in use. */
@@ -95,7 +117,7 @@ public final class EntityTypeRouter {
             extractingHost = CommandRouter.functionRef(
                     node.system(),
                     "uitto-extractor-" + key.group(),
-                    new ExtractingRouter<>(node.system(), extractor, router.ref()));
+                    new ExtractingRouter<>(node.system(), extractor, host().unsafeUpcast()));
         }
         return extractingHost.narrow();
     }

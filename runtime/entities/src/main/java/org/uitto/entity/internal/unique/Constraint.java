@@ -13,6 +13,7 @@ import org.uitto.entity.Unique;
  * @param isActive false once it is removed
  * @param nextSlice the entities before this slice are indexed or, after the removal, have no rows any more
  * @param removableUntilMillis until this time, a leader that does not declare the constraint removes it
+ * @param release the release whose function has computed or confirmed all rows, or {@link #NO_RELEASE}
  * @param conflictCounts the number of listed entities for each {@link IndexedKey.Kind}
  */
 record Constraint(
@@ -21,9 +22,13 @@ record Constraint(
         boolean isActive,
         int nextSlice,
         long removableUntilMillis,
+        long release,
         List<Integer> conflictCounts) {
+    static final long NO_RELEASE = 0;
+
     static Constraint inactive(Unique<?> declared) {
-        return new Constraint(declared.name(), declared.version(), false, EntityTypeKey.SLICES, 0, List.of(0, 0, 0));
+        return new Constraint(
+                declared.name(), declared.version(), false, EntityTypeKey.SLICES, 0, NO_RELEASE, List.of(0, 0, 0));
     }
 
     boolean is(String otherName, int otherVersion) {
@@ -47,20 +52,24 @@ record Constraint(
     }
 
     Constraint withProgress(boolean active, int slice) {
-        return new Constraint(name, version, active, slice, removableUntilMillis, conflictCounts);
+        return new Constraint(name, version, active, slice, removableUntilMillis, release, conflictCounts);
     }
 
     Constraint removableUntil(long millis) {
-        return new Constraint(name, version, isActive, nextSlice, millis, conflictCounts);
+        return new Constraint(name, version, isActive, nextSlice, millis, release, conflictCounts);
+    }
+
+    Constraint withRelease(long id) {
+        return new Constraint(name, version, isActive, nextSlice, removableUntilMillis, id, conflictCounts);
     }
 
     Constraint plus(IndexedKey.Kind kind, int count) {
         List<Integer> counts = new ArrayList<>(conflictCounts);
         counts.set(kind.number, count(kind) + count);
-        return new Constraint(name, version, isActive, nextSlice, removableUntilMillis, List.copyOf(counts));
+        return new Constraint(name, version, isActive, nextSlice, removableUntilMillis, release, List.copyOf(counts));
     }
 
-    /** Layout: the components of each constraint in their order, with varints. */
+    /** Layout: the components of each constraint in their order, with varints except for the release. */
     static byte[] toBytes(List<Constraint> all) {
         Output output = new Output(64, -1);
         for (Constraint each : all) {
@@ -69,6 +78,7 @@ record Constraint(
             output.writeBoolean(each.isActive);
             output.writeVarInt(each.nextSlice, true);
             output.writeVarLong(each.removableUntilMillis, true);
+            output.writeLong(each.release);
             each.conflictCounts.forEach(count -> output.writeVarInt(count, true));
         }
         return output.toBytes();
@@ -84,6 +94,7 @@ record Constraint(
                     input.readBoolean(),
                     input.readVarInt(true),
                     input.readVarLong(true),
+                    input.readLong(),
                     List.of(input.readVarInt(true), input.readVarInt(true), input.readVarInt(true))));
         }
         return List.copyOf(all);

@@ -9,6 +9,7 @@ import org.uitto.entity.Unique;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.UniqueRows;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.internal.divergence.ReleaseId;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
@@ -20,6 +21,7 @@ final class Declarations {
     final EntityTypeKey<?> type;
     final List<Unique<?>> all;
     final StateMachineContext context;
+    final long release;
 
     // The last row that was parsed, and its contents.
     private byte @Nullable [] row;
@@ -29,6 +31,8 @@ final class Declarations {
         this.type = type;
         this.all = all;
         this.context = context;
+        this.release =
+                all.isEmpty() || context.storage() == null ? Constraint.NO_RELEASE : ReleaseId.of(context.system());
     }
 
     List<Constraint> storedIn(EntityTable table) {
@@ -63,6 +67,11 @@ final class Declarations {
         return stored.isActive() && find(stored.name(), stored.version()) == null;
     }
 
+    /** Returns whether the rows of a declared constraint may be those of another release's function. */
+    boolean isUnconfirmed(Constraint stored) {
+        return stored.release() != release && stored.isActive() && !lacks(stored);
+    }
+
     /** Returns the position of a constraint, or -1. */
     static int numberOf(List<Constraint> stored, String name, int version) {
         for (int number = 0; number < stored.size(); number++) {
@@ -77,6 +86,8 @@ final class Declarations {
     List<Constraint> plan(EntityTable table) {
         List<Constraint> planned = new ArrayList<>(storedIn(table));
         planned.replaceAll(each -> lacks(each) && mayRemove(each) ? each.withProgress(false, 0) : each);
+        // The other release must not trust the rows that this one writes either.
+        planned.replaceAll(each -> isUnconfirmed(each) ? each.withRelease(Constraint.NO_RELEASE) : each);
         for (Unique<?> declared : all) {
             int number = numberOf(planned, declared.name(), declared.version());
             if ((number >= 0 && planned.get(number).isActive())
@@ -92,7 +103,11 @@ final class Declarations {
                         .orElse(0);
                 planned.add(Constraint.inactive(declared).removableUntil(removableUntilMillis));
             }
-            planned.set(number, planned.get(number).withProgress(true, table.count() == 0 ? EntityTypeKey.SLICES : 0));
+            planned.set(
+                    number,
+                    planned.get(number)
+                            .withProgress(true, table.count() == 0 ? EntityTypeKey.SLICES : 0)
+                            .withRelease(release));
         }
         return planned;
     }
@@ -138,6 +153,15 @@ final class Declarations {
                 ? null
                 : "lacks the keys of entities whose states cannot be read (" + count
                         + "). Deploy code that reads them, or repair or delete them; " + listedBy();
+    }
+
+    /** Like {@link #gap}, for a command that takes a key. A lookup may still use the keys of the former release. */
+    @Nullable
+    String gapForWrite(EntityTable table, @Nullable Constraint stored) {
+        String gap = gap(table, stored);
+        return gap == null && stored != null && isUnconfirmed(stored)
+                ? "is being compared with the function of a new release. Retry later"
+                : gap;
     }
 
     String listedBy() {

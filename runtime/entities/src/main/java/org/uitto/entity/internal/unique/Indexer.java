@@ -2,9 +2,11 @@ package org.uitto.entity.internal.unique;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,19 +40,27 @@ final class Indexer {
     /** Up to this many entities are indexed so quickly that commands wait, and none is rejected. */
     private static final int MAX_AWAITED_ENTITIES = 10_000;
 
+    /** For this time after the election of a new release, a command that takes a key waits for the pass. Later ones are rejected. */
+    private static final long MAX_WAIT_MILLIS = 3_000;
+
     private static final int MAX_WARNINGS = 5;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /** No encoded id has this byte. */
     private static final byte[] AFTER_ALL_IDS = {-1};
 
-    /** Whether a pass of this replica has covered all entities. A new release may compute other keys under the same version. */
+    /** Whether a pass of this replica has covered all entities. Even in one release, a setting or a replay may change keys. */
     boolean isVerified;
 
     private final Declarations declarations;
     private final UniqueKeys.States states;
     private final Mailboxes<Object> mailboxes;
     private final List<String> held = new ArrayList<>();
+
+    /** The entities whose next command takes a key. */
+    private final Set<String> claimants = new HashSet<>();
+
+    private final long electedMillis;
     private boolean isRunning;
     private boolean coversAll;
 
@@ -65,6 +75,7 @@ final class Indexer {
         this.states = states;
         this.mailboxes = mailboxes;
         this.isVerified = isVerified;
+        this.electedMillis = declarations.context.clock().getAsLong();
     }
 
     void startIfDue(EntityTable table) {
@@ -81,19 +92,32 @@ final class Indexer {
 
     private boolean needsPass(Constraint constraint) {
         boolean mayRead = !coversAll && constraint.count(IndexedKey.Kind.UNREADABLE) > 0;
-        return !constraint.isFinished() || (constraint.isActive() && (!isVerified || mayRead));
+        return !constraint.isFinished()
+                || declarations.isUnconfirmed(constraint)
+                || (constraint.isActive() && (!isVerified || mayRead));
     }
 
     private boolean isPlanPending(EntityTable table) {
         return !declarations.plan(table).equals(declarations.storedIn(table));
     }
 
+    /** Makes the refused command wait instead, if the index only has to be confirmed. */
+    void onKeyRefused(String id) {
+        if (mayClaimantsWait()) {
+            claimants.add(id);
+        }
+    }
+
+    private boolean mayClaimantsWait() {
+        return Math.abs(declarations.context.clock().getAsLong() - electedMillis) < MAX_WAIT_MILLIS;
+    }
+
     <Command> @Nullable EntityCommand<Command> prerequisite(EntityTable table, String id, boolean isFromStash) {
-        if (!mustWait(table, isFromStash)) {
+        if (!mustWait(table, id, isFromStash)) {
             return null;
         }
         return new UniqueCommand.Task<>(id, List.of(), current -> {
-            if (mustWait(current, isFromStash)) {
+            if (mustWait(current, id, isFromStash)) {
                 mailboxes.hold(id);
                 held.add(id);
                 startIfDue(current);
@@ -103,7 +127,7 @@ final class Indexer {
     }
 
     /** A stashed command was accepted earlier, and a rejection would drop it. No task runs during a dispute. */
-    private boolean mustWait(EntityTable table, boolean isFromStash) {
+    private boolean mustWait(EntityTable table, String id, boolean isFromStash) {
         boolean waits = isPlanPending(table);
         for (Constraint each : declarations.storedIn(table)) {
             waits |= declarations.lacks(each)
@@ -111,6 +135,8 @@ final class Indexer {
                     : each.isBuilding()
                             ? isFromStash || table.count() <= MAX_AWAITED_ENTITIES
                             : each.isActive() && !isVerified && !hasSample;
+            waits |= declarations.isUnconfirmed(each)
+                    && (isFromStash || table.count() <= MAX_AWAITED_ENTITIES || claimants.contains(id));
         }
         return waits && !declarations.context.isDisputed().getAsBoolean();
     }
@@ -128,19 +154,14 @@ final class Indexer {
             isVerified |= table.count() == 0 && update.constraints.isEmpty();
             update.constraints.clear();
             update.constraints.addAll(declarations.plan(table));
-            LOG.info(
-                    "The unique constraints of {} are now {}",
-                    declarations.type.name(),
-                    update.constraints.stream()
-                            .filter(Constraint::isActive)
-                            .map(each -> each.name() + " (version " + each.version() + ")")
-                            .toList());
-            return commit(table, update, () -> submit(List.of(), this::start));
+            logChange(table, update);
+            return commit(table, update, () -> submit(List.of(), this::start)).withGrowth(() -> -1);
         }
         isRunning = isDue(table);
         if (isRunning) {
-            boolean verifies =
-                    !isVerified && update.constraints.stream().anyMatch(each -> each.isActive() && each.isFinished());
+            boolean verifies = update.constraints.stream()
+                    .anyMatch(each ->
+                            declarations.isUnconfirmed(each) || (!isVerified && each.isActive() && each.isFinished()));
             int first = verifies
                     ? 0
                     : update.constraints.stream()
@@ -153,6 +174,20 @@ final class Indexer {
             listEntities(first, Optional.empty());
         }
         return Decision.none(table);
+    }
+
+    private void logChange(EntityTable table, IndexUpdate update) {
+        List<String> names = namesOf(update.constraints);
+        if (!names.equals(namesOf(declarations.storedIn(table)))) {
+            LOG.info("The unique constraints of {} are now {}", declarations.type.name(), names);
+        }
+    }
+
+    private static List<String> namesOf(List<Constraint> constraints) {
+        return constraints.stream()
+                .filter(Constraint::isActive)
+                .map(each -> each.name() + " (version " + each.version() + ")")
+                .toList();
     }
 
     private void listEntities(int slice, Optional<String> after) {
@@ -177,6 +212,14 @@ final class Indexer {
         update.constraints.replaceAll(each -> declarations.lacks(each)
                 ? each
                 : each.withProgress(each.isActive(), Math.max(each.nextSlice(), each.isActive() ? slice : slice - 1)));
+        if (last.isEmpty() && coversAll) {
+            update.constraints.replaceAll(
+                    each -> declarations.isUnconfirmed(each) ? each.withRelease(declarations.release) : each);
+        }
+        if (!claimants.isEmpty() && (last.isEmpty() || !mayClaimantsWait())) {
+            claimants.clear();
+            releaseHeld();
+        }
         if (!hasSample && (last.isEmpty() || table.count() > MAX_AWAITED_ENTITIES)) {
             hasSample = true;
             releaseHeld();

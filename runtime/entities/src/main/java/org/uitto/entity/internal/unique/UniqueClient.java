@@ -68,6 +68,7 @@ public final class UniqueClient {
             Duration timeout,
             Duration remaining,
             CompletableFuture<Optional<String>> result) {
+        router.gate().ifPresent(EntityTypeRouter.Gate::check);
         node.query(type.group(), Consistency.linearizable(), lookup, remaining).whenComplete((owner, failure) -> {
             Duration left = timeout.minusNanos(node.nanoTime() - startNanos).minus(POLL_INTERVAL);
             if (failure != null) {

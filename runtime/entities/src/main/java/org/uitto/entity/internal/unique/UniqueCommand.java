@@ -25,6 +25,18 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
      */
     record Owner(String entityId, String delay) implements KryoSerializable {}
 
+    /** Asks the leader whether the group has a constraint, in this version or a higher one. */
+    record GetEnforcement<Command>(String name, int version, ActorRef<Enforcement> replyTo)
+            implements UniqueCommand<Command> {}
+
+    /**
+     * The reply to {@link GetEnforcement}.
+     *
+     * @param problem empty if the group has the constraint
+     * @param needsOtherLeader whether this leader will not add it
+     */
+    record Enforcement(String problem, boolean needsOtherLeader) implements KryoSerializable {}
+
     /** Reads the keys of the next rows of {@link UniqueRows#CONFLICTS}, starting at {@code from}. */
     record Inspect<Command>(byte[] from, String token, ActorRef<Listing> replyTo) implements UniqueCommand<Command> {
         /** Omits the token. */

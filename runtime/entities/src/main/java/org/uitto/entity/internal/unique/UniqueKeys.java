@@ -97,7 +97,9 @@ public final class UniqueKeys {
             int number = Declarations.numberOf(constraints, declared.name(), declared.version());
             Constraint active = number >= 0 && constraints.get(number).isActive() ? constraints.get(number) : null;
             IndexedKey key = functions.keyIn(declared);
-            if (checks && key != null && (active == null || !key.equals(stored[number]))) {
+            // A stored key of another function says nothing about the entity's former key.
+            boolean isTrusted = active != null && !active.isBuilding() && !declarations.isUnconfirmed(active);
+            if (checks && key != null && (!isTrusted || !key.equals(stored[number]))) {
                 requireCheckable(before, id, declared, active, key, functions.error);
             }
             if (active != null) {
@@ -133,7 +135,7 @@ public final class UniqueKeys {
             @Nullable Constraint active,
             IndexedKey key,
             String error) {
-        String gap = declarations.gap(before, active);
+        String gap = declarations.gapForWrite(before, active);
         boolean isKnown = key.kind() == IndexedKey.Kind.KEY;
         if (isKnown && gap == null) {
             return;
@@ -144,6 +146,9 @@ public final class UniqueKeys {
                     + " cannot compute the new key of entity \"" + id + "\": " + error
                     + ". Correct the command, or the constraint's function."));
         } else if (gap != null && !key.equals(earlier) && !IndexedKey.UNREADABLE.equals(earlier)) {
+            if (indexer != null) {
+                indexer.onKeyRefused(id);
+            }
             throw new RejectionException(declarations.unavailable(declared.name(), declared.version(), gap));
         }
     }

@@ -81,6 +81,37 @@ public final class UniqueRequests {
                 new UniqueCommand.Owner(owners.count() == 0 ? "" : UniqueRows.idOf(owners.single()), ""));
     }
 
+    public Decision<EntityEvent, EntityTable> onGetEnforcement(
+            EntityTable table, UniqueCommand.GetEnforcement<?> query) {
+        String obstacle = declarations.obstacle(table);
+        if (obstacle != null) {
+            throw new RejectionException(declarations.unavailable(query.name(), query.version(), obstacle));
+        }
+        Predicate<Constraint> covers =
+                each -> each.isActive() && each.name().equals(query.name()) && each.version() >= query.version();
+        boolean isPlanned = declarations.plan(table).stream().anyMatch(covers);
+        if (isPlanned && declarations.storedIn(table).stream().anyMatch(covers)) {
+            return reply(table, query.replyTo(), new UniqueCommand.Enforcement("", false));
+        }
+        String cause = isPlanned
+                ? "is being added. Retry later"
+                : declarations.plan(table).stream()
+                        .filter(declarations::lacks)
+                        .findFirst()
+                        .map(other -> "cannot be added, because constraint " + other.name() + " "
+                                + declarations.undeclared(other))
+                        .orElse(
+                                "is declared by the sender, but not by the leader. Deploy it on the group's voters, or remove it from the sender");
+        return reply(
+                table,
+                query.replyTo(),
+                new UniqueCommand.Enforcement(
+                        declarations
+                                .unavailable(query.name(), query.version(), cause)
+                                .message(),
+                        !isPlanned));
+    }
+
     /** Only as a read. */
     public Decision<EntityEvent, EntityTable> onInspect(EntityTable table, UniqueCommand.Inspect<?> query) {
         if (!isOperator(query.token())) {

@@ -265,9 +265,25 @@ public final class KeyCodec {
 
     /** Returns the end of the part that starts at {@code offset}, exclusive. */
     public static int endOfPart(byte[] bytes, int offset) {
+        if (bytes[offset] == POSITIVE || bytes[offset] == NEGATIVE) { // Decoding a number is slow.
+            int terminator = bytes[offset] == NEGATIVE ? -1 : 0;
+            int last = offset + 1 + Short.BYTES;
+            while (bytes[last] != terminator) {
+                last++;
+            }
+            return last + 1;
+        }
         ByteBuffer input = ByteBuffer.wrap(bytes).position(offset);
         read(input);
         return input.position();
+    }
+
+    public static int partCount(byte[] bytes) {
+        int count = 0;
+        for (int offset = 0; offset < bytes.length; offset = endOfPart(bytes, offset)) {
+            count++;
+        }
+        return count;
     }
 
     private static @Nullable Object read(ByteBuffer input) {

@@ -264,9 +264,12 @@ public final class CommandRouter {
                                 || !ReplyHandler.of(each.message(), undelivered).isAwaited());
     }
 
-    /** Fails all buffered commands. */
     void failAtShutdown() {
-        ReplicationException reason = ShutdownDrain.failure(name, false);
+        failAll(ShutdownDrain.failure(name, false));
+    }
+
+    /** Fails all buffered commands. */
+    public void failAll(ReplicationException reason) {
         takeAll().forEach(each -> SendFailure.failed(each.message(), reason, undelivered));
     }
 

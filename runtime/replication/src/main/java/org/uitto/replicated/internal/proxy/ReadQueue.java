@@ -350,9 +350,10 @@ final class ReadQueue {
         return takeTimedOut(nowNanos);
     }
 
+    /** A batch whose results are arriving is not overdue, because each retry would make the replica send them all again. */
     private boolean isOverdue(SentReads reads, long nowNanos) {
         long lateNanos = nowNanos
-                - reads.batch().sentAtNanos()
+                - reads.batch().sampleProgress(nowNanos)
                 - Backoff.nanosAfter(settings.suspectAfter(), reads.batch().sendCount());
         return lateNanos >= RetryTimeouts.MAX_SUSPENSION_NANOS
                 || (lateNanos >= 0 && !isReceivingFrom.test(reads.replica()));

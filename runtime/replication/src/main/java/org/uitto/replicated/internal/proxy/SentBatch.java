@@ -30,6 +30,8 @@ final class SentBatch {
     private final @Nullable PendingCommand[] commands; // An element is null once its command is complete.
     private int pendingCount;
     private int firstUnanswered;
+    private boolean hasNewResults;
+    private long progressNanos;
     private Listener listener = isCommitted -> {};
 
     /**
@@ -44,6 +46,7 @@ final class SentBatch {
         this.attempt = attempt;
         this.term = term;
         this.sentAtNanos = sentAtNanos;
+        this.progressNanos = sentAtNanos;
         this.firstNumber = commands.get(0).number();
         this.commands = commands.toArray(new PendingCommand[0]);
         this.pendingCount = commands.size();
@@ -76,6 +79,13 @@ final class SentBatch {
 
     long sentAtNanos() {
         return sentAtNanos;
+    }
+
+    /** Returns the send time, or that of the last call before which a result has arrived. Call it periodically. */
+    long sampleProgress(long nowNanos) {
+        progressNanos = hasNewResults ? nowNanos : progressNanos;
+        hasNewResults = false;
+        return progressNanos;
     }
 
     /** Returns the highest send count of its commands. */
@@ -112,7 +122,10 @@ final class SentBatch {
 
     private Optional<PendingCommand> takeNumber(long number, boolean isCommitted) {
         long index = number - firstNumber;
-        return index >= 0 && index < commands.length ? take((int) index, isCommitted) : Optional.empty();
+        Optional<PendingCommand> taken =
+                index >= 0 && index < commands.length ? take((int) index, isCommitted) : Optional.empty();
+        hasNewResults |= taken.isPresent();
+        return taken;
     }
 
     /** Returns the pending command with this number, if it is in this batch. */

@@ -122,10 +122,7 @@ final class CommandProposer<Command, Event, State> {
         CommandOrigin origin = queued.origin;
         Command command = queued.command;
         String entityId = queued.entityId;
-        Command prerequisite = machine.prerequisite(speculative, command);
-        if (prerequisite != null) {
-            mailboxes.enqueue(queued, true);
-            mailboxes.addFirst(prerequisite);
+        if (postpone(queued)) {
             return true;
         }
 
@@ -149,7 +146,11 @@ final class CommandProposer<Command, Event, State> {
             reject(queued, Rejection.of(String.valueOf(e.getMessage())), true);
             return true;
         } catch (RejectionException e) {
-            reject(queued, e.rejection(), e.rejection().code() == ErrorCode.UNIQUE_UNAVAILABLE);
+            // Only its handler can show that a command needs the index. The leader retries its own commands anyway.
+            boolean needsIndex = e.rejection().code() == ErrorCode.UNIQUE_UNAVAILABLE;
+            if (!needsIndex || session == null || !postpone(queued)) {
+                reject(queued, e.rejection(), needsIndex);
+            }
             return true;
         } catch (SlicesMovedException e) {
             rejection = e.rejection();
@@ -176,6 +177,16 @@ final class CommandProposer<Command, Event, State> {
         }
         reject(queued, rejection);
         return true;
+    }
+
+    /** Returns a command to its mailbox, behind its prerequisite, if it has one. */
+    private boolean postpone(QueuedCommand<Command> queued) {
+        Command prerequisite = machine.prerequisite(speculative, queued.command);
+        if (prerequisite != null) {
+            mailboxes.enqueue(queued, true);
+            mailboxes.addFirst(prerequisite);
+        }
+        return prerequisite != null;
     }
 
     @SuppressWarnings("unchecked") // The outermost state machine takes any object.

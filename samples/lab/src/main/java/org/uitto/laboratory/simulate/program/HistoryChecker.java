@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
@@ -271,7 +272,8 @@ final class HistoryChecker {
             return kind == Kind.ADD && program.has(Feature.UNIQUE);
         } else if (failure instanceof ReplicationException.UniqueUnavailable) {
             return program.has(Operation.UPDATE)
-                    && String.valueOf(failure.getMessage()).contains("--allow-removal");
+                    && Stream.of("--allow-removal", "declared by the sender")
+                            .anyMatch(String.valueOf(failure.getMessage())::contains);
         }
         boolean isStashFull = program.has(Feature.STASH)
                 && String.valueOf(failure.getMessage()).contains("stash is full");

@@ -31,7 +31,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /**
  * The unique constraints of a {@link Cart}, and their reference model. An {@code ADD} takes one of a few <em>seats</em> until its entity's next event, so
- * commands compete. The key of the second constraint changes with every event and repair. Releases raise the version of the first, and add or remove the second.
+ * commands compete. The key of the second constraint changes with every event and repair. Releases change the keys of the first, with or without a new version, and add or remove the second.
  */
 final class UniqueChecker {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -57,6 +57,10 @@ final class UniqueChecker {
     private final EntityCluster cluster;
     private final World world;
     private final SeededRandom random;
+
+    /** Whether each release has other keys for the seats, under the same version. */
+    private final boolean forgetsVersions;
+
     private final List<Lookup> lookups = new ArrayList<>();
 
     // The model after the last check.
@@ -68,6 +72,8 @@ final class UniqueChecker {
         this.cluster = cluster;
         this.world = cluster.world();
         this.random = world.random("lookups");
+        this.forgetsVersions = program.has(Operation.UPDATE)
+                && world.random("unversioned keys").chance(0.4);
         if (program.has(Feature.UNIQUE) && program.has(Operation.UPDATE)) {
             world.after(Duration.ofSeconds(2), this::followStatus);
         }
@@ -81,15 +87,23 @@ final class UniqueChecker {
         return request.action.id() % SEATS;
     }
 
+    private static int versionOf(Release release) {
+        return release.has(Edit.WIDEN_TO_LONG) ? 2 : 1;
+    }
+
+    private Key keyOfSeat(Release release, long seat) {
+        return Key.of(
+                forgetsVersions ? Stream.of(Edit.values()).filter(release::has).count() : versionOf(release), seat);
+    }
+
     List<Unique<State>> constraintsOf(Release release) {
-        int version = release.has(Edit.WIDEN_TO_LONG) ? 2 : 1;
         Unique<State> seat = Unique.of(
                 Cart.KEY,
                 "seat",
-                version,
+                versionOf(release),
                 state -> Optional.of(state.last())
                         .filter(last -> last.kind() == Kind.ADD)
-                        .map(last -> Key.of(version, last.id() % SEATS)));
+                        .map(last -> keyOfSeat(release, last.id() % SEATS)));
         boolean hasLatest = release.has(Edit.FILL_FIELD) == release.has(Edit.CLASS_TO_RECORD);
         return !program.has(Feature.UNIQUE) ? List.of() : hasLatest ? List.of(seat, LATEST) : List.of(seat);
     }
@@ -117,7 +131,9 @@ final class UniqueChecker {
 
     private CompletionStage<Optional<String>> lookUp(EntityProcess process, long seat) {
         Unique<State> constraint = constraintsOf(process).get(0);
-        return process.entities().constraints().lookup(constraint, Key.of(constraint.version(), seat), TIMEOUT);
+        return process.entities()
+                .constraints()
+                .lookup(constraint, keyOfSeat(Release.of(process.process().system()), seat), TIMEOUT);
     }
 
     /** May send a lookup. */
@@ -164,14 +180,16 @@ final class UniqueChecker {
     }
 
     private void checkLookup(Lookup lookup) {
+        // Without a new version, the index may have the keys of another release than the sender has.
         boolean isRight = lookup.owner.isPresent()
                 ? possibleOwners(lookup.seat, lookup.sentNanos, lookup.endedNanos)
                         .anyMatch(lookup.owner.get()::equals)
-                : tenures.stream()
-                        .noneMatch(each -> seatOf(each.cause) == lookup.seat
-                                && !each.cause.mayBeUndone
-                                && each.cause.repliedNanos < lookup.sentNanos
-                                && each.earliestEndNanos > lookup.endedNanos);
+                : forgetsVersions
+                        || tenures.stream()
+                                .noneMatch(each -> seatOf(each.cause) == lookup.seat
+                                        && !each.cause.mayBeUndone
+                                        && each.cause.repliedNanos < lookup.sentNanos
+                                        && each.earliestEndNanos > lookup.endedNanos);
         require(isRight, "A lookup is stale or wrong", lookup);
     }
 

@@ -45,7 +45,7 @@ import org.uitto.tools.server.LoopbackPorts;
  * Measures the queries of list pages on both stores, beside prepared statements on PostgreSQL with covering indexes. Each system is one server
  * that its client reaches over loopback TCP. They take turns, must return the same results, and get a new article before each round.
  *
- * <p>Optional arguments: the number of articles (100,000) and of measured rounds (60), which follow twice as many for warm-up. The working
+ * <p>Optional arguments: the number of articles (100,000) and of measured rounds (60), which follow many small queries and twice as many rounds for warm-up. The working
  * directory must be {@code samples}.
  */
 public final class ListsBenchmark {

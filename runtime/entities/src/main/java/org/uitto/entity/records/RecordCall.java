@@ -41,7 +41,7 @@ final class RecordCall<T, Result> {
     record Options(Duration timeout, Executor executor, Optional<String> key, Optional<String> fingerprint) {}
 
     /** A replica serves a batch of reads without a pause, and holds all its replies in memory. */
-    private static final int MAX_PARALLEL_READS = 50;
+    private static final int MAX_PARALLEL_READS = 20;
 
     private final ActorSystem<?> system;
     private final EntityTypeKey<RecordCommand<T>> typeKey;

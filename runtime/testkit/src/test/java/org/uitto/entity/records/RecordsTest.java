@@ -265,7 +265,7 @@ class RecordsTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("long")
     void aClientGetsManyLargeRecords() {
         EntityTypeKey<RecordCommand<User>> key = RecordBehavior.typeKey("Large");
         sharding.init(Entity.of(key, context -> new RecordBehavior<User>(context) {}));

@@ -29,7 +29,7 @@ public final class UniqueRows {
         return EntityKeys.idOf(KEYS.key(0, bytes));
     }
 
-    /** Returns whether a row may be read without being loaded: a new key is known only after the handler, which must not run twice. */
+    /** Returns whether a row may be read without being loaded: a new key is known only after the handler, which should not run twice. */
     static boolean isReadDirectly(Object key) {
         return key instanceof RowKey row
                 && (row.kind().equals(OWNERS) || row.kind().equals(KEYS));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +29,7 @@ import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.DeploymentCheck;
 import org.uitto.internal.admin.ErasureQuery;
 import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.admin.LeadershipEligibility;
 import org.uitto.internal.admin.LeadershipTransferOperation;
 import org.uitto.internal.admin.MembershipOperation;
 import org.uitto.internal.admin.NodeReplicas;
@@ -384,6 +386,24 @@ public final class Operations {
      */
     public CompletionStage<TransferOutcome> transferLeadership(String name, Optional<NodeId> target, Duration timeout) {
         return new LeadershipTransferOperation(adminClient, search, new GroupId(name), target, timeout).run();
+    }
+
+    /**
+     * Requests the leadership of a group, if this node is a healthy voter, and returns whether it has. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public CompletionStage<Boolean> takeLeadershipIfAble(String name, Duration timeout) {
+        return statuses(timeout)
+                .thenCompose(own -> own.groups().stream()
+                        .filter(replica ->
+                                replica.group().group().value().equals(name) && LeadershipEligibility.canLead(replica))
+                        .findFirst()
+                        .map(replica -> transferLeadership(
+                                        name, Optional.of(replica.group().node()), timeout)
+                                .thenApply(outcome -> true))
+                        .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
     /**

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -14,10 +13,8 @@ import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.Unique;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
-import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.proxy.CommandRouter;
-import org.uitto.role.GroupStatus;
 
 /**
  * Buffers the commands of a process that declares constraints until the group has them, because an older leader would accept duplicates. A voter
@@ -26,9 +23,6 @@ import org.uitto.role.GroupStatus;
 public final class ConstraintGate implements EntityTypeRouter.Gate {
     private static final Logger LOG = LoggerFactory.getLogger(ConstraintGate.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
-
-    /** A new leader handles no command until it has applied its log. */
-    private static final int MAX_UNAPPLIED_ENTRIES = 10_000;
 
     private final EntityNode node;
     private final String group;
@@ -130,25 +124,6 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
         if (!hasLogged.getAndSet(true)) {
             LOG.warn("The commands of this process wait. If it is a voter, it takes the leadership. {}", problem);
         }
-        return node.operations()
-                .statuses(timeout)
-                .thenCompose(own -> own.groups().stream()
-                        .filter(replica -> replica.group().group().value().equals(group) && canLead(replica))
-                        .findFirst()
-                        .map(replica -> node.operations()
-                                .transferLeadership(
-                                        group, Optional.of(replica.group().node()), timeout)
-                                .thenApply(outcome -> true))
-                        .orElseGet(() -> completedFuture(false)));
-    }
-
-    private static boolean canLead(ReplicaStatus replica) {
-        GroupStatus own = replica.group();
-        return own.role() == GroupStatus.Role.FOLLOWER
-                && own.configuration().voters().contains(own.node())
-                && own.trouble().isEmpty()
-                && own.lastLog().index() - replica.appliedIndex() <= MAX_UNAPPLIED_ENTRIES
-                && !replica.release().isChecking()
-                && replica.release().unreadableCount() == 0;
+        return node.operations().takeLeadershipIfAble(group, timeout);
     }
 }

@@ -9,7 +9,7 @@ import org.uitto.entity.Unique;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.UniqueRows;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.internal.divergence.ReleaseId;
+import org.uitto.replicated.internal.machine.ReleaseId;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;

@@ -24,6 +24,7 @@ import org.uitto.log.EntryMetadata;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
+import org.uitto.replicated.internal.machine.ReleaseId;
 import org.uitto.replicated.internal.machine.Slices;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;

@@ -17,7 +17,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
-import org.uitto.replicated.internal.divergence.ReleaseId;
+import org.uitto.replicated.internal.machine.ReleaseId;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.divergence;
+package org.uitto.replicated.internal.machine;
 
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;

@@ -1,0 +1,22 @@
+package org.uitto.internal.admin;
+
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.role.GroupStatus;
+
+/** Decides whether a follower could serve all commands soon after its election. */
+public final class LeadershipEligibility {
+    /** A new leader handles no command until it has applied its log. */
+    private static final int MAX_UNAPPLIED_ENTRIES = 10_000;
+
+    private LeadershipEligibility() {}
+
+    public static boolean canLead(ReplicaStatus replica) {
+        GroupStatus own = replica.group();
+        return own.role() == GroupStatus.Role.FOLLOWER
+                && own.configuration().voters().contains(own.node())
+                && own.trouble().isEmpty()
+                && own.lastLog().index() - replica.appliedIndex() <= MAX_UNAPPLIED_ENTRIES
+                && !replica.release().isChecking()
+                && replica.release().unreadableCount() == 0;
+    }
+}

@@ -68,6 +68,11 @@ public final class RestingValue {
         return DelegatingSerializer.uncompressedLength(bytes);
     }
 
+    /** Returns whether a serializer other than Kryo has written the value. */
+    public boolean isDelegated() {
+        return bytes[0] == DelegatingSerializer.ID + 1;
+    }
+
     /** Returns the schemas of the value's classes. */
     public ClassShapes shapes() {
         return shapes;
@@ -77,7 +82,7 @@ public final class RestingValue {
     public void write(Kryo kryo, Output output) {
         UittoKryo own = (UittoKryo) kryo;
         KryoCodec codec = own.codec();
-        if (bytes[0] == DelegatingSerializer.ID + 1 && CanonicalForm.isActive()) {
+        if (isDelegated() && CanonicalForm.isActive()) {
             DelegatingSerializer.writeCanonical(kryo, new Input(bytes, 1, bytes.length - 1), output);
         } else if (codec != null && codec.writesHashCodes() && CanonicalForm.isActive()) {
             try {
@@ -128,7 +133,7 @@ public final class RestingValue {
 
     /** Returns whether equal values have these bytes in every JVM; see {@link CanonicalForm}. */
     public boolean isCanonical(KryoCodec codec) {
-        return bytes[0] != DelegatingSerializer.ID + 1 && !codec.writesHashCodes();
+        return !isDelegated() && !codec.writesHashCodes();
     }
 
     /** Returns a hash of the bytes. */

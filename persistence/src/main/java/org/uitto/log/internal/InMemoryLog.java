@@ -17,6 +17,7 @@ import org.uitto.log.LogMutation.LogDiscarded;
 import org.uitto.log.LogMutation.PrefixCompacted;
 import org.uitto.log.LogMutation.SnapshotInstalled;
 import org.uitto.log.LogPosition;
+import org.uitto.log.Payloads;
 import org.uitto.log.StoredSnapshot;
 
 /**
@@ -28,6 +29,11 @@ import org.uitto.log.StoredSnapshot;
  */
 public final class InMemoryLog implements LogView {
     private static final int FRESH_BYTES = 1024 * 1024;
+
+    /** Up to this many small batches are joined, once as many newer ones follow them. */
+    private static final int MERGED_COUNT = 32;
+
+    private static final int MAX_MERGEABLE_BYTES = 512;
 
     /** Contiguous after {@link #base}; terms never decrease. */
     private final List<EntryBatch> batches = new ArrayList<>();
@@ -51,6 +57,9 @@ public final class InMemoryLog implements LogView {
 
     /** The size of the entries in the arena. */
     private long arenaBytes;
+
+    /** The number of batches at the end that were not yet considered for merging. Too high after a truncation, which is harmless. */
+    private int unmergedCount;
 
     /** Creates an empty log that was never compacted. */
     public InMemoryLog() {
@@ -113,7 +122,51 @@ public final class InMemoryLog implements LogView {
             }
         }
         last = mutation.last();
+        unmergedCount += mutation.batches().size();
+        if (unmergedCount >= 2 * MERGED_COUNT) {
+            int end = Math.max(0, batches.size() - MERGED_COUNT);
+            merge(batches.subList(Math.max(0, batches.size() - unmergedCount), end));
+            unmergedCount = MERGED_COUNT;
+        }
         moveToArena();
+    }
+
+    /** Joins adjacent small batches. Each has four objects, which the garbage collector would copy in several pauses. */
+    private void merge(List<EntryBatch> part) {
+        List<EntryBatch> merged = new ArrayList<>();
+        int from = 0;
+        for (int to = 1; to <= part.size(); to++) {
+            if (to == part.size() || to - from == MERGED_COUNT || !canMerge(part.get(from), part.get(to))) {
+                merged.add(to - from == 1 ? part.get(from) : joined(part.subList(from, to)));
+                from = to;
+            }
+        }
+        part.clear();
+        part.addAll(merged);
+    }
+
+    private boolean canMerge(EntryBatch first, EntryBatch later) {
+        return first.term() == later.term() && isMergeable(first) && isMergeable(later);
+    }
+
+    /** Readers recognize a configuration or a group identity only in a batch of its own. */
+    private boolean isMergeable(EntryBatch batch) {
+        return batch.lengthBytes() <= MAX_MERGEABLE_BYTES
+                && !isInArena(batch)
+                && !batch.payloads().isSingle(EntryKind.CONFIGURATION)
+                && !batch.payloads().isSingle(EntryKind.NO_OP);
+    }
+
+    private static EntryBatch joined(List<EntryBatch> adjacent) {
+        byte[] bytes = new byte[Math.toIntExact(EntryBatch.lengthBytesOf(adjacent))];
+        int offset = 0;
+        int count = 0;
+        for (EntryBatch batch : adjacent) {
+            batch.payloads().copyTo(bytes, offset);
+            offset += batch.lengthBytes();
+            count += batch.payloads().count();
+        }
+        return new EntryBatch(adjacent.get(0).first(), Payloads.of(count, bytes));
     }
 
     private void moveToArena() {

@@ -1,7 +1,5 @@
 package org.uitto.log.store;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.uitto.log.LogMutation;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogMutation.LogDiscarded;
@@ -16,15 +14,8 @@ import org.uitto.log.LogMutation.TermAndVoteSaved;
  * entries, including ones that were truncated later.
  */
 final class JournalRetention implements LogMutation.Handler {
-    /**
-     * An event with entries that are still in the log.
-     *
-     * @param prevIndex the index before the first of them; the last is the next span's {@code prevIndex}
-     */
-    private record Span(long sequenceNr, long prevIndex) {}
-
     /** The spans, in the order of both their sequence numbers and their indexes. */
-    private final Deque<Span> spans = new ArrayDeque<>();
+    private final SpanQueue spans = new SpanQueue();
 
     private long baseIndex;
     private long lastIndex;
@@ -51,7 +42,7 @@ final class JournalRetention implements LogMutation.Handler {
     @Override
     public void onEntriesAppended(EntriesAppended appended) {
         truncateAfter(appended.prev().index());
-        spans.addLast(new Span(storedAt, appended.prev().index()));
+        spans.addLast(storedAt, appended.prev());
         lastIndex = appended.last().index();
     }
 
@@ -77,20 +68,15 @@ final class JournalRetention implements LogMutation.Handler {
     }
 
     private void truncateAfter(long index) {
-        while (!spans.isEmpty() && Math.max(baseIndex, spans.getLast().prevIndex()) >= index) {
+        while (!spans.isEmpty() && Math.max(baseIndex, spans.prevIndex(spans.size() - 1)) >= index) {
             spans.removeLast();
         }
     }
 
     private void compactUpTo(long index) {
         baseIndex = Math.max(baseIndex, index);
-        while (!spans.isEmpty()) {
-            Span first = spans.removeFirst();
-            long end = spans.isEmpty() ? lastIndex : spans.getFirst().prevIndex();
-            if (end > index) {
-                spans.addFirst(first);
-                return;
-            }
+        while (!spans.isEmpty() && (spans.size() == 1 ? lastIndex : spans.prevIndex(1)) <= index) {
+            spans.removeFirst();
         }
     }
 
@@ -99,9 +85,8 @@ final class JournalRetention implements LogMutation.Handler {
      * newest compaction repeats all state other than entries, so earlier events matter only for their entries.
      */
     long deletableTo() {
-        long firstNeeded = spans.isEmpty()
-                ? compactedAtSequenceNr
-                : Math.min(compactedAtSequenceNr, spans.getFirst().sequenceNr());
+        long firstNeeded =
+                spans.isEmpty() ? compactedAtSequenceNr : Math.min(compactedAtSequenceNr, spans.sequenceNr(0));
         return Math.max(0, firstNeeded - 1);
     }
 }

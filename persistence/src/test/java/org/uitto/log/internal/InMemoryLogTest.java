@@ -12,8 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
+import org.uitto.log.Payloads;
 import org.uitto.log.internal.NaiveLog.Entry;
 
 /** The log in memory, against a plain list of entries. */
@@ -94,6 +96,38 @@ class InMemoryLogTest {
 
         for (int i = 0; i < handedOut.size(); i++) {
             assertEquals(asTheyWere.get(i), NaiveLog.entriesOf(handedOut.get(i)));
+        }
+    }
+
+    @Test
+    void joinsOlderSmallBatchesOfOneTermButNoNoOp() {
+        for (int seed = 0; seed < 8; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            InMemoryLog log = new InMemoryLog(LogPosition.ZERO, new PooledLogEntryStorage(500), 800 + 100L * seed);
+            NaiveLog naive = new NaiveLog();
+            for (int step = 0; step < 1_000; step++) {
+                int truncatedCount = step > 0 && step % 200 == 0 ? random.nextInt(150) : 0;
+                LogPosition prev = naive.positionAt(naive.last().index() - truncatedCount);
+                Payloads entry = prev.index() % 100 == 0
+                        ? Payloads.single(EntryKind.NO_OP, new byte[0])
+                        : Payloads.single(EntryKind.EVENTS, new byte[] {(byte) step, 1, 2});
+                EntriesAppended mutation = new EntriesAppended(
+                        prev, List.of(new EntryBatch(new LogPosition(1 + step / 200, prev.index() + 1), entry)));
+                log.apply(mutation);
+                naive.apply(mutation);
+                compareReads(naive, log, random);
+            }
+
+            List<EntryBatch> all = log.read(1, log.last().index(), Long.MAX_VALUE);
+            compareTerms(naive, log, random);
+            assertEquals(naive.entries, NaiveLog.entriesOf(all));
+            assertEquals(EntryBatch.lengthBytesOf(all), log.lengthBytes());
+            assertTrue(all.size() < 120, all.size() + " batches");
+            assertEquals(
+                    (log.last().index() + 99) / 100,
+                    all.stream()
+                            .filter(batch -> batch.payloads().isSingle(EntryKind.NO_OP))
+                            .count());
         }
     }
 

@@ -94,7 +94,7 @@ public final class ClusterSharding implements Extension {
         if (raft.node().isPresent()) {
             List<Class<?>> classes = inspector.hostedClasses();
             inspector.logIfUninspected();
-            HostedEntityType<Command> type = new HostedEntityType<>(entity, groupsOf(key));
+            HostedEntityType<Command> type = new HostedEntityType<>(entity, groupsOf(key), hostedTypes::size);
             List<Class<?>> earlier = hosted.putIfAbsent(key.name(), classes);
             if (earlier != null && !earlier.equals(classes)) {
                 throw new IllegalArgumentException("Entity type " + key.name() + " is already hosted as "

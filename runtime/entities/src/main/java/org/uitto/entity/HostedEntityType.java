@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.ReplicatedActor;
 import org.uitto.entity.internal.host.EntityHostParameters;
@@ -39,6 +40,12 @@ final class HostedEntityType<Command> {
     /** Bounds how long a split waits for a member that is not in the first group. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
+    /** A member of the first group polls only to notice its removal, so the types of a node take turns at this interval. */
+    private static final Duration MEMBER_POLL_SPACING = Duration.ofMillis(250);
+
+    /** Well below the time for which a split waits for the members of its new group. */
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(10);
+
     /** The longest expected delay between a cut in the layout and in this node's replica of the parent. */
     private static final Duration HANDOVER_DELAY = Duration.ofSeconds(5);
 
@@ -48,6 +55,7 @@ final class HostedEntityType<Command> {
     private final EntityTypeKey<Command> key;
     private final EntityTypeRouter router;
     private final int configuredCount;
+    private final IntSupplier typeCount;
     private final Handovers handovers = new Handovers();
     private final SplitCoordinator coordinator;
     private final AutoSplitter autoSplitter;
@@ -64,8 +72,13 @@ final class HostedEntityType<Command> {
     /** Backs off while the type is unused, because each query wakes its quiescent first group. */
     private volatile Duration backoff = MIN_BACKOFF;
 
-    /** Creates an instance without starting any replica. */
-    HostedEntityType(Entity<Command, ?> entity, EntityTypeRouter router) {
+    /**
+     * Creates an instance without starting any replica.
+     *
+     * @param typeCount the number of types that this node hosts
+     */
+    HostedEntityType(Entity<Command, ?> entity, EntityTypeRouter router, IntSupplier typeCount) {
+        this.typeCount = typeCount;
         this.node = router.node();
         this.system = node.system();
         this.entity = entity;
@@ -135,13 +148,21 @@ final class HostedEntityType<Command> {
     }
 
     private void poll() {
-        node.checks().participation(key.group()).thenCompose(this::readIfNeeded).whenComplete((read, failure) -> {
+        CompletableFuture<Participation> participation =
+                node.checks().participation(key.group()).toCompletableFuture();
+        var unused = participation.thenCompose(this::readIfNeeded).whenComplete((read, failure) -> {
             if (failure == null) {
                 onLayout(read);
                 router.offer(read);
             }
-            node.schedule(POLL_INTERVAL, this::poll);
+            boolean isFollowing = failure == null && participation.join() == Participation.FOLLOWING;
+            node.schedule(isFollowing ? memberPollInterval() : POLL_INTERVAL, this::poll);
         });
+    }
+
+    private Duration memberPollInterval() {
+        long millis = MEMBER_POLL_SPACING.toMillis() * typeCount.getAsInt();
+        return Duration.ofMillis(Math.max(POLL_INTERVAL.toMillis(), Math.min(millis, MAX_POLL_INTERVAL.toMillis())));
     }
 
     /** A node that was removed while it was down still counts itself a member, so without a leader it trusts no local read. */

@@ -125,7 +125,7 @@ public final class SimulatedEntityType<Command> {
 
     /** Starts hosting the type, like {@link ClusterSharding#init}. */
     public void host() {
-        new HostedEntityType<>(entity, router).start(true);
+        new HostedEntityType<>(entity, router, () -> 1).start(true);
     }
 
     /** Returns the reference that routes commands, like the result of {@link ClusterSharding#init}. */

@@ -1,8 +1,10 @@
 package org.uitto.entity.internal.host;
 
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -36,6 +38,12 @@ final class ActiveEntityCache<Command> {
 
     /** This many events of each class are replayed at once, which reveals a handler that is unfit for changes in place. */
     private static final int FIRST_EVENTS = 3;
+
+    /** The size of the node's caches from which entities are passivated early: about 6,500 small ones. */
+    private static final long EARLY_PASSIVATION_BYTES = 8 << 20;
+
+    /** The number of later activations after which an entity is passivated early. */
+    private static final int RECENT_COUNT = 64;
 
     /**
      * An active entity.
@@ -73,9 +81,13 @@ final class ActiveEntityCache<Command> {
 
     private final Map<String, ActiveEntity<Command>> pinned = new HashMap<>();
 
+    /** The ids of the candidates for early passivation, the oldest first. Some may have been evicted. */
+    private final Queue<String> recent = new ArrayDeque<>();
+
     private BooleanSupplier isMemoryFull = () -> false;
     private @Nullable ViewFunctions views;
     private boolean defersRows;
+    private boolean passivatesEarly;
     private boolean hasLoggedPassivationFailure;
     private boolean hasLoggedLostChange;
     private Consumer<Class<?>> stateClasses = type -> {};
@@ -133,6 +145,11 @@ final class ActiveEntityCache<Command> {
     /** Makes it compute the rows of each new state. */
     void useViews(ViewFunctions functions) {
         views = functions.views().isEmpty() ? null : functions;
+    }
+
+    /** Sets whether small entities may be passivated before the cache is full, which suits only the heap store. */
+    void setPassivatesEarly(boolean passivates) {
+        passivatesEarly = passivates;
     }
 
     /** Sets whether rows are left to the index of the views, which computes them only for the last state of each entity. */
@@ -394,8 +411,29 @@ final class ActiveEntityCache<Command> {
         ActiveEntity<Command> last = entries.put(id, next, bytes);
         if (last != null && last.instance != instance) {
             passivate(last);
+        } else if (last == null && passivatesEarly && views == null) {
+            passivateEarly(id);
         }
         reportSize();
+    }
+
+    /**
+     * Passivates the entity that was activated shortly before {@code activatedId}, if it is small. An active entity has about 15 objects,
+     * and each event replaces several. Copying them in a pause costs the garbage collector more than another activation costs.
+     */
+    private void passivateEarly(String activatedId) {
+        if (share == null || share.nodeBytes() < EARLY_PASSIVATION_BYTES) {
+            return;
+        }
+        recent.add(activatedId);
+        if (recent.size() > RECENT_COUNT) {
+            String id = recent.remove();
+            ActiveEntity<Command> entity = entries.peek(id);
+            if (entity != null && entity.instance.isCheapToActivate() && !id.equals(activatedId)) {
+                entries.remove(id);
+                passivate(entity);
+            }
+        }
     }
 
     /** Passivates an entity that is not pinned, if it is active. */

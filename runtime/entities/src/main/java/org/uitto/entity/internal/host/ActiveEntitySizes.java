@@ -6,6 +6,7 @@ import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.internal.ValueSize;
 
 /**
@@ -105,7 +106,9 @@ final class ActiveEntitySizes {
             return;
         }
         try {
-            instance.stateBytes = record.serialized(codec).uncompressedLengthBytes();
+            RestingValue state = record.serialized(codec);
+            instance.stateBytes = state.uncompressedLengthBytes();
+            instance.hasKryoState = !state.isDelegated();
         } catch (KryoSerializationException e) {
             instance.stateBytes += instance.unmeasuredBytes + 1; // Its passivation reports the error.
         }

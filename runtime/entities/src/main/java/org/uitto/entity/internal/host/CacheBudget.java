@@ -126,6 +126,11 @@ final class CacheBudget implements Extension {
             return Math.max(budget / count, budget - (totalBytes.get() - bytes));
         }
 
+        /** Returns the size of all caches of the node. */
+        long nodeBytes() {
+            return totalBytes.get();
+        }
+
         /** Records the size of the cache. If the total is too large now, the others return what they have borrowed. */
         void report(long newBytes) {
             if (isUnused) {

@@ -18,6 +18,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 /** The behavior instance of an active entity, created on activation. Not thread-safe. */
 public final class EntityInstance<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(EntityInstance.class);
+    private static final int MAX_SMALL_STATE_BYTES = 128;
 
     private final EntityActor<Command> actor;
     private final HandlerRunner<Command, Object, Object> runner;
@@ -33,6 +34,9 @@ public final class EntityInstance<Command> {
 
     /** The serialized size of its state when that was last measured; 0 before. */
     long stateBytes;
+
+    /** Whether Kryo serialized its state when that was last measured. */
+    boolean hasKryoState;
 
     /** The estimated size of its events since then. */
     long unmeasuredBytes;
@@ -71,6 +75,16 @@ public final class EntityInstance<Command> {
     /** Returns whether the behavior can act on its own, or notice that it is stopped. */
     boolean needsActivation() {
         return actor.isExposed() || handlesStop;
+    }
+
+    /** Returns whether its state is small and fast to read, and nothing but its factory can notice another activation. */
+    boolean isCheapToActivate() {
+        return hasKryoState
+                && stateBytes + unmeasuredBytes <= MAX_SMALL_STATE_BYTES
+                && timers == null
+                && !handlesSignals
+                && !needsActivation()
+                && !runner.isPersistentBehavior();
     }
 
     public HandlerRunner<Command, Object, Object> runner() {

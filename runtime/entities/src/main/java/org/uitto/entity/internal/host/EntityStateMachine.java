@@ -107,6 +107,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         active.useViews(views);
         this.unique = new UniqueKeys(key, definition.constraints, context, active::compute);
         this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active), views);
+        active.setPassivatesEarly(!store.usesDisk());
         this.events =
                 new EntityEventHandler<>(key, codec, active, store.versions().differences());
         if (context.storage() != null) {

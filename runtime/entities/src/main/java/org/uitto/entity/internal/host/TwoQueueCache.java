@@ -72,6 +72,13 @@ final class TwoQueueCache<V> {
         return entryOf(key) != null;
     }
 
+    /** Returns a value, which does not count as a use. */
+    @Nullable
+    V peek(String key) {
+        Entry<V> entry = entryOf(key);
+        return entry == null ? null : entry.value;
+    }
+
     @Nullable
     V get(String key) {
         Entry<V> entry = entryOf(key);

@@ -68,7 +68,7 @@ class WindowRulesTest {
     void limitsTheNumberOfBatchesPerMessage() {
         SoloNode node = leaderWith(1_000_000, 2, 1_000_000);
         for (int i = 0; i < 2_500; i++) {
-            node.propose(entriesOf100Bytes(1));
+            node.propose(entriesOf100Bytes(6)); // The log would join smaller batches.
         }
 
         AppendEntries first = sentTo(B, node.replicate()).get(0);

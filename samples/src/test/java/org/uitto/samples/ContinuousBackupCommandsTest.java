@@ -194,6 +194,41 @@ class ContinuousBackupCommandsTest {
     }
 
     @Test
+    void withTheDefaultIntervalEraseReportsATimeOnlyAfterANewPoint() throws IOException {
+        Path location = folder.resolve("backups");
+        ActorSystem<Void> node =
+                start(ActorSystems.load(Path.of(node("a", "uitto.backup.location = \"" + location + "\""))));
+        String client = write(
+                "client.conf",
+                "uitto.contact-points = [\"127.0.0.1:"
+                        + node.address().getPort().orElseThrow() + "\"]");
+        deposit(node, 5);
+        Instant first = await(node, status -> status.lastPoint().isPresent())
+                .lastPoint()
+                .orElseThrow();
+
+        assertPrints(
+                0, "that does expires by ", "erase", "Account", "ann", "--yes", "--wait", "30", "--config", client);
+        assertTrue(await(node, status -> true).lastPoint().orElseThrow().isAfter(first));
+
+        Files.move(location, folder.resolve("away"));
+        Files.createFile(location);
+        assertPrints(
+                0,
+                "\"backups_expire\":null,\"reason\":\"It is not yet known when the data leaves the backups. That needs a new restore point with [entities-Account",
+                "erase",
+                "Account",
+                "ann",
+                "--json",
+                "--wait",
+                "1",
+                "--timeout",
+                "2",
+                "--config",
+                client);
+    }
+
+    @Test
     void withTlsANodeMakesBackupsWithEitherKindOfCertificate() throws IOException, InterruptedException {
         Path keys = folder.resolve("keys");
         assertEquals(

@@ -1,12 +1,17 @@
 package org.uitto.entity;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -126,34 +131,35 @@ public final class EntityErasure {
      */
     public CompletionStage<ErasureStatus> status(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
-        return poll(typeKey, Optional.of(entityId), timeout, status -> true);
+        return poll(typeKey, Optional.of(entityId), timeout, status -> true, group -> {});
     }
 
     /** Like {@link #status(EntityTypeKey, String, Duration)}, for all entities of the type that were erased so far. */
     public CompletionStage<ErasureStatus> status(EntityTypeKey<?> typeKey, Duration timeout) {
-        return poll(typeKey, Optional.empty(), timeout, status -> true);
+        return poll(typeKey, Optional.empty(), timeout, status -> true, group -> {});
     }
 
     private CompletionStage<ErasureStatus> query(
-            EntityTypeKey<?> typeKey, Optional<String> entityId, Duration timeout) {
+            EntityTypeKey<?> typeKey, Optional<String> entityId, Duration timeout, Consumer<String> onGroup) {
         Duration share = timeout.dividedBy(4);
         Duration perRound = share.compareTo(MEMBER_TIMEOUT) < 0 ? share : MEMBER_TIMEOUT;
-        Function<String, CompletionStage<ErasureStatus>> ofGroup =
-                group -> node.operations().erasureStatus(group, entityId, perRound);
+        BiFunction<String, Optional<String>, CompletionStage<ErasureStatus>> ofGroup = (group, id) -> {
+            onGroup.accept(group);
+            return node.operations().erasureStatus(group, id, perRound);
+        };
         return within(
                 timeout,
                 "querying the erasures of " + typeKey.name(),
                 routers.apply(typeKey).confirm(timeout).thenCompose(layout -> {
                     List<String> groups = groupsIn(layout, typeKey, entityId);
-                    return StageResults.all(groups.stream().map(ofGroup).toList())
+                    return StageResults.all(groups.stream()
+                                    .map(group -> ofGroup.apply(group, entityId))
+                                    .toList())
                             .thenApply(statuses -> merged(groups, statuses, entityId.isPresent()))
                             .thenCompose(own -> !own.isErased()
                                     ? CompletableFuture.completedFuture(own)
                                     : messagesOf(typeKey, groups, entityId.orElse(""), () -> perRound)
-                                            .extend(
-                                                    own,
-                                                    (peer, id) ->
-                                                            node.operations().erasureStatus(peer, id, perRound)));
+                                            .extend(own, ofGroup));
                 }));
     }
 
@@ -191,16 +197,54 @@ public final class EntityErasure {
                 typeKey,
                 Optional.of(entityId),
                 timeout,
-                status -> status.outstanding().isEmpty());
+                status -> status.outstanding().isEmpty(),
+                group -> {});
     }
 
-    /** Repeats a query until its result is final, and also after a failure, such as during an election. */
+    /**
+     * Waits until an erasure is complete and a new restore point has copied its groups, and returns the time by which the entity leaves the location of
+     * the continuous backups. That point is made within seconds, whatever {@code uitto.backup.interval} is. The time holds even if the type is then
+     * removed, provided that backups keep succeeding.
+     *
+     * @return empty if the cluster has no continuous backups. Fails with a {@link TimeoutException} that names what it was waiting for, or with an
+     *     {@link IllegalStateException} if the entity was never erased
+     * @throws IllegalArgumentException if the id is empty or too long
+     */
+    public CompletionStage<Optional<Instant>> awaitBackupExpiry(
+            EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
+        ShardingEnvelope.checkId(entityId);
+        Deadline deadline = Deadline.in(system, timeout);
+        Set<String> groups = ConcurrentHashMap.newKeySet();
+        return poll(
+                        typeKey,
+                        Optional.of(entityId),
+                        timeout,
+                        status -> status.outstanding().isEmpty(),
+                        groups::add)
+                .thenCompose(status -> {
+                    if (status.isComplete()) {
+                        return node.operations().backups().awaitExpiry(groups, deadline.remaining());
+                    }
+                    String entity = typeKey.name() + " \"" + entityId + "\"";
+                    return CompletableFuture.failedFuture(
+                            status.isErased()
+                                    ? new TimeoutException("The erasure of " + entity + " still waits for "
+                                            + status.outstanding() + ".")
+                                    : new IllegalStateException(entity + " was never erased. Call erase first."));
+                });
+    }
+
+    /** Repeats a query until its result is final, and also after a failure, such as during an election. Passes each queried group to {@code onGroup}. */
     private CompletionStage<ErasureStatus> poll(
-            EntityTypeKey<?> typeKey, Optional<String> entityId, Duration timeout, Predicate<ErasureStatus> isFinal) {
+            EntityTypeKey<?> typeKey,
+            Optional<String> entityId,
+            Duration timeout,
+            Predicate<ErasureStatus> isFinal,
+            Consumer<String> onGroup) {
         Deadline deadline = Deadline.in(system, timeout);
         // A later query would report members as outstanding only because it could not wait.
         Retry retry = new Retry(POLL_INTERVAL, timeout.minus(POLL_INTERVAL).minus(MEMBER_TIMEOUT));
-        return retry.until(system, () -> query(typeKey, entityId, deadline.remaining()), isFinal);
+        return retry.until(system, () -> query(typeKey, entityId, deadline.remaining(), onGroup), isFinal);
     }
 
     /** Returns the names of the groups that own or have owned the entity, oldest first, or of all groups of the type. */

@@ -229,6 +229,34 @@ class JoiningTest {
         }
     }
 
+    @Tag("long")
+    @Test
+    void neitherAnUnmountedSourceNorANewLocationPermitsASecondRestore() throws IOException {
+        Path backups = folder.resolve("backups");
+        String restoring = BackedUpCluster.restoringFrom(backups, "");
+        try (BackedUpCluster cluster = new BackedUpCluster(folder, FAST_PINGS, "a", "b")) {
+            start(cluster.nodes.withJoining("b"), "a", "first", BackedUpCluster.to(backups));
+            cluster.add("a", COUNTER, 5);
+            cluster.awaitPoint("a");
+            cluster.nodes.stop("a");
+            start(cluster.nodes, "a", "restored", restoring);
+            assertEquals(6, cluster.add("a", COUNTER, 1));
+            Path unmounted = Files.move(backups, folder.resolve("unmounted"));
+            start(cluster.nodes, "b", "b", "");
+
+            MembershipOutcome refused = addVoter(cluster, "b", TIMEOUT);
+            assertTrue(refused.reason().contains("is empty or missing"), refused::toString);
+
+            Files.move(unmounted, backups);
+            waitAtMost(TIMEOUT).until(() -> addVoter(cluster, "b", TIMEOUT).result() == MembershipOutcome.Result.DONE);
+            Stream.of("a", "b").forEach(cluster.nodes::stop);
+            String withLocation = restoring + BackedUpCluster.to(folder.resolve("next"));
+            String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", withLocation))
+                    .toString();
+            assertTrue(refusal.contains("was restored before"), refusal);
+        }
+    }
+
     private static List<Path> markersIn(Path location) throws IOException {
         try (Stream<Path> files = Files.list(location)) {
             return files.filter(file -> String.valueOf(file.getFileName()).matches("restored-[^.]+"))

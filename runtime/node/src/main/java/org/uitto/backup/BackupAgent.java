@@ -13,7 +13,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -48,6 +50,8 @@ final class BackupAgent {
 
     private static final Duration MAX_STALL = Duration.ofMinutes(5);
 
+    private static final String NO_LEASE = "It no longer holds the lease for backups.";
+
     private final ActorSystem<?> system;
     private final Platform platform;
     private final BackupHost host;
@@ -55,6 +59,7 @@ final class BackupAgent {
     private final Supplier<CompletionStage<List<Report>>> reports;
     private final RestorePointWriter writer;
     private final PointUploader uploader;
+    private final PointRequests requests;
     private final ObjectStore store;
     private final ProgressWatch progress;
     private final Duration stallLimit;
@@ -87,7 +92,8 @@ final class BackupAgent {
         this.reports = reports;
         this.progress = new ProgressWatch(platform);
         this.uploader = new PointUploader(setup, uploads);
-        this.writer = new RestorePointWriter(setup, progress, uploader, this::onStored);
+        this.requests = new PointRequests(platform);
+        this.writer = new RestorePointWriter(setup, progress, uploader, requests, this::onStored);
         this.stallLimit = Collections.max(List.of(
                 MIN_STALL,
                 Collections.min(List.of(MAX_STALL, settings.interval().multipliedBy(5)))));
@@ -107,14 +113,8 @@ final class BackupAgent {
     }
 
     private void start(ExecutorService uploads) {
-        host.spawn(
-                Behaviors.receive(GetReport.class)
-                        .onAnyMessage(request -> {
-                            request.replyTo().tell(report());
-                            return Behaviors.same();
-                        })
-                        .build(),
-                BackupStatusMessage.ACTOR);
+        spawn(BackupStatusMessage.ACTOR, request -> request.replyTo().tell(report()));
+        spawn(BackupStatusMessage.POINT_ACTOR, request -> requestPoint(request.replyTo()::tell));
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "uitto-stop-backups", () -> {
                     stop(uploads);
@@ -125,6 +125,22 @@ final class BackupAgent {
         watchProgress();
         thread.setDaemon(true);
         thread.start();
+    }
+
+    private void spawn(String name, Consumer<GetReport> handler) {
+        host.spawn(
+                Behaviors.receive(GetReport.class)
+                        .onAnyMessage(request -> {
+                            handler.accept(request);
+                            return Behaviors.same();
+                        })
+                        .build(),
+                name);
+    }
+
+    /** Implements {@link BackupStatusMessage#POINT_ACTOR}. */
+    void requestPoint(Consumer<Report> replyTo) {
+        requests.add(replyTo);
     }
 
     /** Gives up the lease if a thread is blocked, as by a network file system. The lease is renewed by an actor, which would never stop. */
@@ -166,6 +182,10 @@ final class BackupAgent {
     }
 
     Report report() {
+        return report(error, learned.map(Report::omitted).orElse(writer.omitted()));
+    }
+
+    private Report report(String problem, List<String> omitted) {
         Optional<RestorePoint> own = writer.newest();
         Optional<Report> other = learned;
         long pointMillis = other.map(Report::pointMillis)
@@ -182,8 +202,8 @@ final class BackupAgent {
                 Math.max(0, now.toEpochMilli() - pointMillis),
                 settings.expiryOf(writer.fullTime().filter(any -> holdsLease()).orElse(now))
                         .toEpochMilli(),
-                error,
-                other.map(Report::omitted).orElse(writer.omitted()));
+                problem,
+                omitted);
     }
 
     private boolean holdsLease() {
@@ -226,6 +246,7 @@ final class BackupAgent {
         Optional<GroupIdentity> identity = host.identity();
         if (identity.isEmpty() || !holdsLease()) {
             writer.onLeaseLost();
+            requests.onFailure(report(NO_LEASE, List.of()));
             learn();
             if (holdsLease()) {
                 lease.get().release();
@@ -238,6 +259,9 @@ final class BackupAgent {
             dueNanos = platform.nanoTime();
             return isAcquired ? 0 : pollNanos;
         }
+        if (requests.isDue()) {
+            dueNanos = platform.nanoTime();
+        }
         long remainingNanos = dueNanos - platform.nanoTime();
         if (remainingNanos > 0 && !writer.followsLogs()) {
             return Math.min(remainingNanos, pollNanos);
@@ -247,7 +271,7 @@ final class BackupAgent {
         return 0;
     }
 
-    private void onStored() {
+    private void onStored(List<String> omittedBefore) {
         learned = Optional.empty();
         copyNanos = 0;
         failureCount = 0;
@@ -258,6 +282,11 @@ final class BackupAgent {
             error = "";
             system.log().info("Backups to {} have resumed.", settings.location());
         }
+        requests.onStored(report(
+                holdsLease() ? error : NO_LEASE,
+                Stream.concat(omittedBefore.stream(), writer.omitted().stream())
+                        .distinct()
+                        .toList()));
     }
 
     private void learn() {
@@ -283,6 +312,7 @@ final class BackupAgent {
         if (!uploader.isStalled(stallLimit)) {
             report(describe(failure));
         }
+        requests.onFailure(report(describe(failure), List.of()));
         if (holdsLease() && writer.ownsLocation()) {
             uploader.startExpiry(); // The location may be full.
         }
@@ -300,7 +330,11 @@ final class BackupAgent {
 
     static String describe(Throwable failure) {
         boolean hasOwnMessage = failure instanceof IOException && !(failure instanceof FileSystemException);
-        return hasOwnMessage && failure.getMessage() != null ? failure.getMessage() : failure.toString();
+        return hasOwnMessage
+                        && failure.getMessage() != null
+                        && !failure.getMessage().isEmpty()
+                ? failure.getMessage()
+                : failure.toString();
     }
 
     private void report(String problem) {

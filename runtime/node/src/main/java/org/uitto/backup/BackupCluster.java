@@ -56,8 +56,11 @@ public interface BackupCluster {
     /** Returns a commit index of {@code group} that covers everything acknowledged before this call. */
     CompletionStage<Long> committedIndex(GroupId group);
 
-    /** Returns the index of the latest erasure that the replica at {@code contact} has purged; 0 if there is none. Needs protocol version 3. */
-    default CompletionStage<Long> purgedIndex(GroupId group, String contact, Duration timeout) {
+    /**
+     * Returns an upper bound of the index of the last erasure up to {@code lastIndex}, as known to the replica at {@code contact}; 0 if there is none.
+     * Needs protocol version 3.
+     */
+    default CompletionStage<Long> erasureIndex(GroupId group, String contact, long lastIndex, Duration timeout) {
         return CompletableFuture.completedFuture(0L);
     }
 
@@ -78,6 +81,11 @@ public interface BackupCluster {
 
     /** Requests a node's view of the continuous backups; empty if they are off there. */
     default CompletionStage<Optional<BackupStatusMessage.Report>> report(String contact, Duration timeout) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** Like {@link #report}, after a new restore point; see {@link BackupStatusMessage#POINT_ACTOR}. Empty if the node runs an earlier release. */
+    default CompletionStage<Optional<BackupStatusMessage.Report>> requestPoint(String contact, Duration timeout) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 

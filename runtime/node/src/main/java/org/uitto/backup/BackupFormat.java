@@ -29,7 +29,7 @@ final class BackupFormat {
     static final int VERSION = 1;
     static final int HEADER_BYTES = 12;
 
-    /** See {@link BackupLabel#toBytes}. The lines of {@link BackupSummary#unlisted} follow, which earlier releases ignore. */
+    /** See {@link BackupLabel#toBytes}. The lines of {@link BackupSummary#unlisted} follow, from protocol version 6. */
     static final byte LABEL = 1;
 
     /** See {@link GroupSectionHeader#toBytes}. */
@@ -44,7 +44,7 @@ final class BackupFormat {
     /** The next chunk of the snapshot. */
     static final byte CHUNK = 5;
 
-    /** Term and index of the last entry (8 bytes each). Then the {@link LogFingerprint} without the section's entries, which earlier releases ignore. */
+    /** Term and index of the last entry (8 bytes each). Then the {@link LogFingerprint} without the section's entries, from protocol version 6. */
     static final byte GROUP_END = 6;
 
     /**

@@ -48,6 +48,7 @@ final class BackupJob {
 
     private final Map<String, String> failed = new TreeMap<>();
     private final Set<String> unresponsive = new TreeSet<>();
+    private List<String> unlisted = List.of();
     private Set<String> reusingFiles = Set.of();
     private ConsistentCut.Span cutSpan = new ConsistentCut.Span(0, 0);
 
@@ -112,7 +113,9 @@ final class BackupJob {
                     .filter(node -> node.others().isUnknownBecause(Uncertainty.JOURNAL_UNRESPONSIVE))
                     .forEach(node -> unresponsive.add(node.address()));
             unresponsive.removeAll(platform.join(backupCluster.forgotten(Set.copyOf(unresponsive), request.timeout())));
-            return new BackupReport(file, Files.size(file), contents.summary(), fullInstead, failed, unresponsive);
+            BackupSummary summary = new BackupSummary(
+                    label, contents.summary().groups(), contents.summary().missing(), unlisted);
+            return new BackupReport(file, Files.size(file), summary, fullInstead, failed, unresponsive);
         }
     }
 
@@ -123,7 +126,8 @@ final class BackupJob {
         try (BackupWriter writer = BackupWriter.create(request.file(), label(groups, point.before()), false)) {
             writeGroupsAndFiles(writer, groups, point.base());
             lastCopies.write(writer, point, failed.keySet());
-            return new Result(writer.finish(failed.keySet()), cutSpan, failed);
+            Contents contents = writer.finish(failed.keySet());
+            return new Result(contents.completedBy(contents.bases().keySet(), point.base()), cutSpan, failed);
         }
     }
 
@@ -167,7 +171,8 @@ final class BackupJob {
                 Selection groups = attempt == 1
                         ? first
                         : select(plan.map(PointPlan::previous).orElse(before));
-                writer.restart(request.actors().isEmpty() ? unlisted(groups.census()) : List.of());
+                unlisted = request.actors().isEmpty() ? unlisted(groups.census()) : List.of();
+                writer.restart(groups.isUpgraded() ? unlisted : List.of());
                 try {
                     writeConsistently(writer, groups, before);
                     reusingFiles = files.copyAll(writer);

@@ -14,8 +14,8 @@ import org.uitto.backup.internal.BackupStatusMessage.Report;
  * @param lastPoint the time of the newest restore point; empty if none is known
  * @param age the time since then or, without a point, since the nodes were started
  * @param interval the configured time between restore points
- * @param expiry the time by which every backup that has been started so far is deleted, provided that backups keep succeeding. It applies to
- *     an entity whose erasure is complete, once two more restore points have copied its groups
+ * @param expiry the time by which every backup that has been started so far is deleted, provided that backups keep succeeding. Later backups
+ *     can repeat a group's last copy, so for an erased entity use {@code EntityErasure.awaitBackupExpiry}
  * @param errors why the attempts since the last point have failed, each with its node
  * @param omitted the groups that the newest point could not copy, as when no node runs them. Their last copies do not expire until they run
  *     again or are retired

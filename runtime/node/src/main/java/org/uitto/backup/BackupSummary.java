@@ -32,7 +32,8 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
  * @param groups the groups that it contains, in file order
  * @param missing the groups that could not be copied; the backup is partial if there are any. Of those that are also among
  *     the {@code groups}, it has an outdated copy
- * @param unlisted one reason for each node that did not list its groups. The backup may lack such groups without naming them as {@code missing}
+ * @param unlisted one reason for each node that did not list its groups. The backup may lack such groups without naming them as {@code missing}.
+ *     A file records these nodes only from protocol version 6
  */
 public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing, List<String> unlisted) {
     public BackupSummary {
@@ -91,6 +92,17 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         Optional<Ending> endingOf(GroupId group) {
             return Optional.ofNullable(endings.get(group));
         }
+
+        /** Completes the fingerprints of {@code groups} by those of their {@code earlier} sections. */
+        Contents completedBy(Set<GroupId> groups, Optional<Contents> earlier) {
+            Map<GroupId, Ending> all = new HashMap<>(endings);
+            groups.forEach(group -> all.computeIfPresent(
+                    group,
+                    (id, ending) -> ending.completedBy(earlier.flatMap(backup -> backup.endingOf(id))
+                            .map(Ending::fingerprint)
+                            .orElse(LogFingerprint.UNKNOWN))));
+            return new Contents(summary, all, manifests, files, bases, outlineBytes);
+        }
     }
 
     /**
@@ -110,6 +122,10 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         Ending withEntries(List<EntryBatch> batches) {
             return new Ending(last, configuration, base, fingerprint.withEntries(batches));
+        }
+
+        Ending completedBy(LogFingerprint other) {
+            return new Ending(last, configuration, base, fingerprint.completedBy(other));
         }
 
         /** Returns the base to record in the next section; empty if a node of the group might not read it. */
@@ -147,9 +163,17 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         private LogFingerprint fingerprint = LogFingerprint.NONE;
 
         Contents contents() {
-
+            boolean couldList = endings.isEmpty()
+                    || endings.values().stream()
+                            .anyMatch(end -> end.configuration().version() >= ProtocolVersion.FIFTH);
             return new Contents(
-                    new BackupSummary(label, List.copyOf(groups.values()), missing, unlisted),
+                    new BackupSummary(
+                            label,
+                            List.copyOf(groups.values()),
+                            missing,
+                            couldList
+                                    ? unlisted
+                                    : List.of("The nodes report their stored groups only from protocol version 5")),
                     Map.copyOf(endings),
                     manifests,
                     files,
@@ -190,7 +214,9 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         @Override
         public void fingerprint(LogFingerprint beforeEntries) {
-            fingerprint = beforeEntries.with(fingerprint.command(), fingerprint.events());
+            fingerprint = beforeEntries.equals(LogFingerprint.NONE)
+                    ? fingerprint
+                    : beforeEntries.with(fingerprint.command(), fingerprint.events());
         }
 
         @Override
@@ -228,6 +254,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         public void snapshot(SnapshotInfo info) {
             check(snapshot == null && entryCount == 0, "a snapshot record is misplaced");
             snapshot = info;
+            fingerprint = fingerprint.withSnapshot(info);
             base = base.map(known -> known.withSnapshot(info.position()));
             last = base.map(SectionBase::last).orElse(info.position());
         }

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.uitto.history.EventPage;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.events.PageOutline;
 
 /**
@@ -44,6 +45,7 @@ final class BackupWriter implements Closeable {
     private final NavigableMap<Long, SnapshotFileCopier.Owner> fileOwners = new ConcurrentSkipListMap<>();
 
     private boolean isInHistory;
+    private boolean storesFingerprint;
     private long records;
     private long syncedBytes;
     private int groups;
@@ -127,6 +129,7 @@ final class BackupWriter implements Closeable {
     /** Starts a section, and records its {@code base} unless that is {@link SectionBase#NONE}. */
     void startGroup(GroupSectionHeader header, SectionBase base) throws IOException {
         record(BackupFormat.GROUP, header.toBytes());
+        storesFingerprint = header.configuration().version() >= ProtocolVersion.SIXTH;
         if (!base.equals(SectionBase.NONE)) {
             record(BackupFormat.BASE, base.toBytes());
         }
@@ -134,7 +137,7 @@ final class BackupWriter implements Closeable {
 
     /** Ends the current group, whose last entry is {@code last}. */
     void endGroup(LogPosition last, LogFingerprint beforeEntries) throws IOException {
-        byte[] fingerprint = beforeEntries.toBytes();
+        byte[] fingerprint = storesFingerprint ? beforeEntries.toBytes() : new byte[0];
         record(
                 BackupFormat.GROUP_END,
                 ByteBuffer.allocate(2 * Long.BYTES + fingerprint.length)

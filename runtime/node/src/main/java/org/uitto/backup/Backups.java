@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -74,6 +76,16 @@ public final class Backups {
     /** Like {@link #status(Duration)}, but asks the nodes at these addresses. */
     public CompletionStage<Optional<BackupStatus>> status(Collection<String> contacts, Duration timeout) {
         return reports(contacts, timeout).thenApply(BackupStatus::of);
+    }
+
+    /**
+     * Internal API: use {@code EntityErasure.awaitBackupExpiry}. All replicas of the {@code groups} must have purged the data.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public CompletionStage<Optional<Instant>> awaitExpiry(Set<String> groups, Duration timeout) {
+        return new ExpiryQuery(system, cluster, groups, timeout).run();
     }
 
     private CompletionStage<List<BackupStatusMessage.Report>> reports(Collection<String> contacts, Duration timeout) {

@@ -37,6 +37,7 @@ final class ChainFiles {
             newest = Optional.of(backup);
         } else {
             bases.keySet().retainAll(neededEnds.keySet());
+            newest = Optional.of(newest().completedBy(neededEnds.keySet(), Optional.of(backup)));
         }
         neededEnds = bases;
         contained.addAll(backup.files());

@@ -38,6 +38,7 @@ final class ChainIndex implements BackupReader.Visitor {
     private final Map<GroupId, IndexedGroup> groups = new HashMap<>();
     private final Map<GroupFile, List<StoredRecord>> files = new HashMap<>();
 
+    private List<String> missing = List.of();
     private Path file = Path.of("");
     private RangeReader reader = (offset, length) -> new byte[0];
     private @Nullable StoredRecord current;
@@ -74,6 +75,11 @@ final class ChainIndex implements BackupReader.Visitor {
 
     Optional<IndexedGroup> find(GroupId group) {
         return Optional.ofNullable(groups.get(group));
+    }
+
+    /** Returns the name of the latest backup if that could not copy {@code group}. */
+    Optional<String> latestIfLacking(GroupId group) {
+        return Optional.of(file.toString()).filter(any -> missing.contains(group.value()));
     }
 
     /** Returns the chunks of a file that a snapshot owns. */
@@ -148,6 +154,11 @@ final class ChainIndex implements BackupReader.Visitor {
             group.addHeader(found);
             group.addEntries(batches, current());
         });
+    }
+
+    @Override
+    public void missing(List<String> names) {
+        missing = names;
     }
 
     @Override

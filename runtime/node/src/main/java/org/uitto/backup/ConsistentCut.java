@@ -110,7 +110,9 @@ final class ConsistentCut {
      */
     void followUntilDue(PointPlan plan) throws IOException {
         long pauseNanos = FOLLOW_INTERVAL_NANOS;
-        while (plan.isUploading().getAsBoolean() || plan.dueNanos() - platform.nanoTime() > pauseNanos) {
+        while (plan.isUploading().getAsBoolean()
+                || (plan.dueNanos() - platform.nanoTime() > pauseNanos
+                        && !plan.isRequested().getAsBoolean())) {
             platform.sleep(Duration.ofNanos(pauseNanos));
             plan.check().poll();
             long startNanos = platform.nanoTime();
@@ -121,7 +123,9 @@ final class ConsistentCut {
             }
             pauseNanos = Math.max(FOLLOW_INTERVAL_NANOS, plan.busy().isEmpty() ? platform.nanoTime() - startNanos : 0);
         }
-        platform.sleep(Duration.ofNanos(plan.dueNanos() - platform.nanoTime()));
+        if (!plan.isRequested().getAsBoolean()) {
+            platform.sleep(Duration.ofNanos(plan.dueNanos() - platform.nanoTime()));
+        }
     }
 
     Span span() {

@@ -21,7 +21,9 @@ import org.uitto.internal.census.Presence;
 import org.uitto.internal.census.Retry;
 import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
+import org.uitto.role.GroupStatus;
 
 /** Decides by a census which groups a backup copies, and which it lacks. Blocks its thread. */
 final class GroupSelector {
@@ -37,7 +39,18 @@ final class GroupSelector {
      * @param unavailable those that may have data and cannot be copied, each with the reason
      * @param census what that was decided by
      */
-    record Selection(SortedSet<GroupId> copied, SortedMap<GroupId, String> unavailable, Census census) {}
+    record Selection(SortedSet<GroupId> copied, SortedMap<GroupId, String> unavailable, Census census) {
+        /** Returns whether all groups with a leader use protocol version 6, and there is one. */
+        boolean isUpgraded() {
+            return census.responsive().stream()
+                            .flatMap(node -> node.replicas().stream())
+                            .filter(replica -> replica.role() == GroupStatus.Role.LEADER)
+                            .mapToInt(leader -> leader.configuration().version())
+                            .min()
+                            .orElse(0)
+                    >= ProtocolVersion.SIXTH;
+        }
+    }
 
     private final Platform platform;
     private final BackupCluster cluster;

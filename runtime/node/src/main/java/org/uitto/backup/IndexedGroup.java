@@ -100,6 +100,10 @@ final class IndexedGroup {
         return snapshot;
     }
 
+    long snapshotIndex() {
+        return snapshot.map(info -> info.position().index()).orElse(0L);
+    }
+
     LogPosition last() {
         return last;
     }
@@ -112,7 +116,7 @@ final class IndexedGroup {
 
     /** Reads the entries after the snapshot. */
     void readEntries(Target<List<EntryBatch>> target) throws IOException {
-        long first = snapshot.map(info -> info.position().index()).orElse(0L) + 1;
+        long first = snapshotIndex() + 1;
         for (StoredRecord record : entries.tailMap(Objects.requireNonNullElse(entries.floorKey(first), first))
                 .values()) {
             List<EntryBatch> batches = batchesOf(record).stream()

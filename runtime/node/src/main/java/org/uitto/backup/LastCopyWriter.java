@@ -36,11 +36,38 @@ record LastCopyWriter(PointReader reader, ActorSystem<?> system) {
         for (int at = chains.size() - 1; at >= 0 && !wanted.isEmpty(); at--) {
             ChainIndex index = index(chains.get(at), Set.copyOf(wanted), plan.previous());
             for (GroupId group : List.copyOf(wanted)) {
-                if (copy(writer, index, group)) {
+                if (mayPredateErasure(index, group, plan)) {
+                    wanted.remove(group);
+                    system.log()
+                            .error(
+                                    "New backups to {} have no copy of {}: its last one is damaged, and the earlier ones may contain erased entities. Deploy or repair the group, or save the earlier restore points before they expire.",
+                                    reader.location(),
+                                    group);
+                } else if (copy(writer, index, group)) {
                     wanted.remove(group);
                 }
             }
         }
+    }
+
+    /** Returns whether the indexed copy may lack an erasure that a later, damaged one had, and for which a time was reported. */
+    private static boolean mayPredateErasure(ChainIndex index, GroupId id, PointPlan plan) {
+        Optional<IndexedGroup> copy = index.find(id);
+        Optional<RestorePoint> lacking = index.latestIfLacking(id).flatMap(RestorePoint::parse);
+        Optional<BackupSummary.Ending> end = plan.previous().flatMap(point -> point.endingOf(id));
+        if (copy.isEmpty()) {
+            return false;
+        } else if (end.isPresent()) {
+            boolean hasNotRunSince =
+                    lacking.isPresent() && copy.get().last().equals(end.get().last());
+            return !hasNotRunSince
+                    && copy.get().snapshotIndex() < end.get().fingerprint().erasureIndex();
+        }
+        // The previous point is unreadable. It has confirmed no erasure if the point before it lacks the group.
+        return plan.before()
+                .flatMap(before -> RestorePoint.parse(before.fileName()))
+                .flatMap(unreadable -> lacking.filter(point -> point.sequence() + 1 == unreadable.sequence()))
+                .isEmpty();
     }
 
     private static void writeEmptyIncrements(BackupWriter writer, BackupSummary.Contents base, Set<String> failed)
@@ -83,8 +110,7 @@ record LastCopyWriter(PointReader reader, ActorSystem<?> system) {
         BackupSummary.Ending end = point.endingOf(group).orElseThrow();
         return index.find(group)
                 .filter(found -> found.last().equals(end.last())
-                        && found.fingerprint().snapshotIndex()
-                                == end.fingerprint().snapshotIndex()
+                        && found.snapshotIndex() == end.fingerprint().snapshotIndex()
                         && found.header().configuration().equals(end.configuration()))
                 .isPresent();
     }
@@ -173,7 +199,7 @@ record LastCopyWriter(PointReader reader, ActorSystem<?> system) {
     private void warn(Set<GroupId> groups, UnusableBackupException damage) {
         system.log()
                 .warn(
-                        "The last copy of {} in {} is damaged, so the backups keep an earlier one, if there is any: {}",
+                        "The last copy of {} in {} is damaged, so the backup looks for an earlier one: {}",
                         groups,
                         reader.location(),
                         damage.getMessage());

@@ -14,23 +14,43 @@ import org.uitto.replicated.internal.events.CommandDigest;
 /**
  * Checksums of the latest data of a group in a chain of backups, which {@link LogComparison} compares with a replica.
  *
- * <p>Layout: the snapshot's index (varint) and checksum (4 bytes), and the same for the command. The events follow to the end, each with the distance
- * from the previous index. No bytes stand for {@link #NONE}.
+ * <p>Layout: the snapshot's index (varint) and checksum (4 bytes), the index of the erasure, and the index and checksum of the command. The events follow to the end, each with the distance
+ * from the previous index. No bytes stand for {@link #NONE}. Before protocol version 6 it is not stored, but computed from the chain's sections.
  *
- * @param snapshotIndex that of the chain's latest snapshot; 0 if there is none, or if an earlier release has written it
+ * @param snapshotIndex that of the chain's latest snapshot; 0 if there is none
+ * @param erasureIndex an upper bound of the last erasure in that snapshot. A copy with a snapshot before this index may have erased data
  * @param command the last command; its index is 0 if none is known
  * @param events the last commands with events, in order. There are several, because an erasure removes some from the replicas
  */
-record LogFingerprint(long snapshotIndex, int snapshotChecksum, CommandDigest command, List<CommandDigest> events) {
+record LogFingerprint(
+        long snapshotIndex,
+        int snapshotChecksum,
+        long erasureIndex,
+        CommandDigest command,
+        List<CommandDigest> events) {
     static final int EVENT_COUNT = 32;
-    static final LogFingerprint NONE = new LogFingerprint(0, 0, new CommandDigest(0, 0), List.of());
+    static final LogFingerprint NONE = new LogFingerprint(0, 0, 0, new CommandDigest(0, 0), List.of());
+
+    /** Stands for sections that cannot be read. */
+    static final LogFingerprint UNKNOWN = NONE.withErasure(Long.MAX_VALUE);
 
     LogFingerprint withSnapshot(SnapshotInfo snapshot) {
-        return new LogFingerprint(snapshot.position().index(), (int) snapshot.checksum(), command, events);
+        long index = snapshot.position().index();
+        return new LogFingerprint(index, (int) snapshot.checksum(), index, command, events);
+    }
+
+    LogFingerprint withErasure(long index) {
+        return new LogFingerprint(snapshotIndex, snapshotChecksum, index, command, events);
+    }
+
+    /** Adds what only {@code other}, of the same log, has. */
+    LogFingerprint completedBy(LogFingerprint other) {
+        return snapshotIndex > 0 ? with(other.command, other.events) : other.with(command, events);
     }
 
     boolean hasSnapshot(Optional<SnapshotInfo> snapshot) {
-        return snapshot.map(info -> withSnapshot(info).equals(this)).orElse(snapshotIndex == 0);
+        return snapshot.map(info -> withSnapshot(info).withErasure(erasureIndex).equals(this))
+                .orElse(snapshotIndex == 0);
     }
 
     LogFingerprint withEntries(List<EntryBatch> batches) {
@@ -47,6 +67,7 @@ record LogFingerprint(long snapshotIndex, int snapshotChecksum, CommandDigest co
         return new LogFingerprint(
                 snapshotIndex,
                 snapshotChecksum,
+                erasureIndex,
                 otherCommand.index() > command.index() ? otherCommand : command,
                 List.copyOf(all.subList(Math.max(0, all.size() - EVENT_COUNT), all.size())));
     }
@@ -55,6 +76,7 @@ record LogFingerprint(long snapshotIndex, int snapshotChecksum, CommandDigest co
         Output output = new Output(256, -1);
         output.writeVarLong(snapshotIndex, true);
         output.writeInt(snapshotChecksum);
+        output.writeVarLong(erasureIndex, true);
         output.writeVarLong(command.index(), true);
         output.writeInt(command.checksum());
         long previous = 0;
@@ -73,12 +95,13 @@ record LogFingerprint(long snapshotIndex, int snapshotChecksum, CommandDigest co
         Input input = new Input(bytes);
         long snapshotIndex = input.readVarLong(true);
         int snapshotChecksum = input.readInt();
+        long erasureIndex = input.readVarLong(true);
         CommandDigest command = new CommandDigest(input.readVarLong(true), input.readInt());
         List<CommandDigest> events = new ArrayList<>();
         for (long index = 0; !input.end(); ) {
             index += input.readVarLong(true);
             events.add(new CommandDigest(index, input.readInt()));
         }
-        return new LogFingerprint(snapshotIndex, snapshotChecksum, command, events);
+        return new LogFingerprint(snapshotIndex, snapshotChecksum, erasureIndex, command, events);
     }
 }

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
  * @param before the previous point, which even a full backup names, so that its loss is noticed
  * @param previous its contents, unless it is unreadable
  * @param dueNanos the earliest time of the cut
+ * @param isRequested whether a caller waits for a point, so that the cut is made before that time
  * @param busy the groups whose logs are followed until then
  * @param isUploading whether the previous point is still being uploaded, as of the last {@code check}. The cut waits for that
  * @param check throws if the backup must stop
@@ -19,6 +20,7 @@ record PointPlan(
         Optional<BackupSummary.Contents> previous,
         Kind kind,
         long dueNanos,
+        BooleanSupplier isRequested,
         Set<String> busy,
         BooleanSupplier isUploading,
         BackupWriter.TailSource check) {

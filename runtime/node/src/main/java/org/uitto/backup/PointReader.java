@@ -5,10 +5,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.uitto.backup.internal.ObjectStore;
+import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * Reads the objects of a location. Every method blocks. An {@link UnusableBackupException} means that an object is damaged, and any other
@@ -21,6 +26,34 @@ record PointReader(String location, ObjectStore store, Runnable onProgress) {
 
     BackupSummary.Contents contentsOf(RestorePoint point) throws IOException {
         return BackupSummary.contentsOf(Path.of(point.name()), open(point.name()));
+    }
+
+    /** Completes the fingerprints that a point from before protocol version 6 does not store, by reading back to each group's full section. */
+    BackupSummary.Contents withFingerprints(BackupSummary.Contents point) throws IOException {
+        Set<GroupId> groups = new HashSet<>(point.bases().keySet());
+        groups.removeIf(
+                group -> point.endingOf(group).orElseThrow().configuration().version() >= ProtocolVersion.SIXTH);
+        BackupSummary.Contents completed = point;
+        for (Optional<BackupSummary.Contents> next = Optional.of(point); next.isPresent(); ) {
+            groups.retainAll(next.get().bases().keySet());
+            next = groups.isEmpty() ? Optional.empty() : baseOf(next.get());
+            completed = completed.completedBy(groups, next);
+        }
+        return completed;
+    }
+
+    private Optional<BackupSummary.Contents> baseOf(BackupSummary.Contents point) throws IOException {
+        Optional<BackupLabel.Before> before = point.summary().label().before();
+        Optional<RestorePoint> base = before.map(BackupLabel.Before::fileName).flatMap(RestorePoint::parse);
+        try {
+            return base.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(contentsOf(base.get()))
+                            .filter(found -> found.summary().label().id()
+                                    == before.orElseThrow().id());
+        } catch (UnusableBackupException reportedByTheVerifier) {
+            return Optional.empty();
+        }
     }
 
     /** Returns each full backup with its increments, oldest first. */

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -79,7 +80,8 @@ final class RestorePointWriter {
     private final ProgressWatch progress;
     private final PointReader reader;
     private final PointUploader uploader;
-    private final Runnable onStored;
+    private final PointRequests requests;
+    private final Consumer<List<String>> onStored;
     private final Path file;
     private final Path uploadedFile;
     private final long reserveBytes;
@@ -100,8 +102,13 @@ final class RestorePointWriter {
     /** Whether the last listing has shown that the location is this cluster's. */
     private boolean ownsLocation;
 
-    /** @param onStored runs when a point is found to be uploaded */
-    RestorePointWriter(BackupSetup setup, ProgressWatch progress, PointUploader uploader, Runnable onStored) {
+    /** @param onStored runs when a point is found to be uploaded, with the groups that the preceding one omitted */
+    RestorePointWriter(
+            BackupSetup setup,
+            ProgressWatch progress,
+            PointUploader uploader,
+            PointRequests requests,
+            Consumer<List<String>> onStored) {
         Config config = setup.system().settings().config();
         this.setup = setup;
         this.system = setup.system();
@@ -112,6 +119,7 @@ final class RestorePointWriter {
         this.progress = progress;
         this.reader = setup.reader(progress);
         this.uploader = uploader;
+        this.requests = requests;
         this.onStored = onStored;
         this.file = BackupSettings.workDirectory(config).resolve("upload-" + host.node() + ".uitto");
         this.uploadedFile = Path.of(file + ".uploading");
@@ -164,9 +172,10 @@ final class RestorePointWriter {
         try {
             if (uploading.isPresent() && uploader.await(timeout)) {
                 uploading.get().contents().ifPresent(uploading.get().files()::append);
+                List<String> omittedBefore = omitted();
                 stored = uploading;
                 uploading = Optional.empty();
-                onStored.run();
+                onStored.accept(omittedBefore);
             }
             return uploading.isEmpty();
         } catch (IOException e) {
@@ -180,7 +189,7 @@ final class RestorePointWriter {
     }
 
     /**
-     * Copies one point, whose cut is not before {@code dueNanos}, and starts to upload it.
+     * Copies one point, whose cut is not before {@code dueNanos} unless it is requested, and starts to upload it.
      *
      * @param isWanted becomes false if this node should stop
      * @param onCopied receives the time that the cluster has spent on the backup since it was due
@@ -201,6 +210,7 @@ final class RestorePointWriter {
             BackupSettings.requireFree(folder, reserveBytes);
         };
         try {
+            requests.onCopyStarted();
             List<RestorePoint> chain = currentChain(identity);
             PointPlan plan = plan(chain, dueNanos, check);
             Optional<Head> base = head().filter(any -> plan.kind() != Kind.FULL);
@@ -227,6 +237,7 @@ final class RestorePointWriter {
                     plan.kind() == Kind.ENTRIES ? base.orElseThrow().snapshotsSequence() : point.sequence(),
                     base.map(head -> head.replaceableBytes() + point.bytes() - lastingBytes(result.contents()))
                             .orElse(0L)));
+            requests.onUploadStarted();
             awaitUpload(QUICK_UPLOAD);
             return result.cut().startNanos();
         } catch (CompletionException e) {
@@ -249,6 +260,7 @@ final class RestorePointWriter {
                 head().flatMap(Head::contents),
                 kind,
                 dueNanos,
+                requests::isDue,
                 busy,
                 () -> uploading.isPresent(),
                 check);
@@ -385,7 +397,7 @@ final class RestorePointWriter {
 
     private Optional<Contents> read(RestorePoint point) throws IOException {
         try {
-            return Optional.of(reader.contentsOf(point));
+            return Optional.of(reader.withFingerprints(reader.contentsOf(point)));
         } catch (UnusableBackupException e) {
             system.log().warn("The next backup to {} is full, because {}", settings.location(), e.getMessage());
             return Optional.empty();

@@ -252,8 +252,7 @@ final class SnapshotAndLogCopier {
                 && (isSameBackup || comparison.hasSameCommands(chain, last.index()));
         boolean wantsSnapshot = switch (policy) {
             case NEVER -> false;
-            case IF_PURGED ->
-                snapshotIndex > chain.snapshotIndex() && mayHavePurgedAfter(source, chain.snapshotIndex());
+            case IF_PURGED -> snapshotIndex > chain.snapshotIndex() && erasureIndex(source) > chain.snapshotIndex();
             case IF_NEWER -> isNewer;
             case ALWAYS -> true;
         };
@@ -274,7 +273,7 @@ final class SnapshotAndLogCopier {
                                                         base.get().historyIndex())))
                                 && historyPage(source, snapshotIndex).isPresent()
                         : reachesBack);
-        return continues
+        return (continues && !losesErasure(source, base.orElseThrow()))
                 ? writeWithSnapshot(writer, source, base.orElseThrow(), chain)
                 : writeWithSnapshot(writer, source, SectionBase.NONE, LogFingerprint.NONE);
     }
@@ -286,10 +285,24 @@ final class SnapshotAndLogCopier {
                 this::historyPage);
     }
 
-    private boolean mayHavePurgedAfter(Source source, long index) {
-        return source.configuration().version() >= ProtocolVersion.THIRD
-                && platform.join(cluster.purgedIndex(group, source.contact(), timeout)
-                        .handle((purged, failure) -> failure != null || purged > index));
+    /** Returns an upper bound of the index of the last erasure in the source's snapshot. */
+    private long erasureIndex(Source source) {
+        long snapshotIndex =
+                source.snapshot().map(info -> info.position().index()).orElse(0L);
+        return snapshotIndex == 0 || source.configuration().version() < ProtocolVersion.THIRD
+                ? 0
+                : platform.join(cluster.erasureIndex(group, source.contact(), snapshotIndex, timeout)
+                        .exceptionally(noReply -> snapshotIndex));
+    }
+
+    /** Returns whether the event of an erasure may no longer be kept, without which a last copy cannot filter the pages of {@code base}. */
+    private boolean losesErasure(Source source, SectionBase base) throws IOException {
+        long next = base.historyIndex() + 1;
+        return next > 1
+                && erasureIndex(source) >= next
+                && historyPage(source, next)
+                        .filter(page -> page.firstIndex() <= next)
+                        .isEmpty();
     }
 
     private boolean isCompacted(Source source, long index) throws IOException {
@@ -332,7 +345,7 @@ final class SnapshotAndLogCopier {
         }
         writer.endGroup(
                 last.get(),
-                comparisonWith(source).fingerprint(chain, next.last().index()));
+                comparisonWith(source).fingerprint(chain, next.last().index()).withErasure(erasureIndex(source)));
         writer.setEnd(header, last.get(), Optional.of(next));
         List<Source> sources =
                 Stream.concat(Stream.of(source), intact.stream()).distinct().toList();

@@ -74,7 +74,7 @@ class BackupMonthTest {
             deploy("Order");
             assertEquals(List.of("entities-Coupon"), backups.status().omitted());
             backups.erase("Order", "victim");
-            Instant expiry = backups.status().expiry();
+            Instant expiry = backups.requestPoint().expiry();
             passDay("Order", "Coupon");
             assertTrue(backups.store.countObjectsWith(secret) > 0);
             backups.run(Duration.between(backups.now(), expiry));

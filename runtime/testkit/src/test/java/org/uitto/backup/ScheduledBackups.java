@@ -22,6 +22,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.Behavior;
 import org.uitto.backup.internal.BackupHost;
 import org.uitto.backup.internal.BackupSettings;
+import org.uitto.backup.internal.BackupStatusMessage.Report;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.log.GroupIdentity;
@@ -127,6 +128,19 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
                         && now().isBefore(start.plus(limit).plus(settings.interval())),
                 () -> status().toString());
         return store.newest();
+    }
+
+    /** Requests a point, as {@code erase} does, and returns as soon as the agent has replied. */
+    BackupStatus requestPoint() {
+        return requestPointAfter(Duration.ZERO);
+    }
+
+    /** Lets the agent work for {@code delay} first. */
+    BackupStatus requestPointAfter(Duration delay) {
+        CompletableFuture<Report> reply = new CompletableFuture<>();
+        world.after(delay, () -> agent.requestPoint(reply::complete));
+        assertTrue(runUntil(reply::isDone, delay.plusSeconds(20)));
+        return BackupStatus.of(List.of(reply.join())).orElseThrow();
     }
 
     /** Returns a text that occurs only in this line. */

@@ -150,6 +150,56 @@ class ScheduledBackupsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {ProtocolVersion.FIFTH, ProtocolVersion.SIXTH})
+    void aBackupReportsAnUnresponsiveNodeAndStoresThatOnlyAfterAnUpgrade(int version) throws IOException {
+        ScheduledBackups backups = new ScheduledBackups(folder, 3, "");
+        backups.cluster.settings().initialVersion(version);
+        backups.deploy("Order");
+        backups.world.node(new NodeId("n3")).kill();
+        write(backups, "Order", 1);
+
+        BackupReport report = backUp(backups, "full", Optional.empty());
+
+        assertEquals(1, report.contents().unlisted().size());
+        assertEquals(
+                version == ProtocolVersion.SIXTH ? report.contents().unlisted() : List.of(),
+                BackupSummary.of(report.file()).unlisted());
+    }
+
+    private BackupReport backUp(ScheduledBackups backups, String name, Optional<Path> since) {
+        return backups.cluster.platform.join(backups.cluster
+                .client
+                .operations()
+                .backups()
+                .make(new Backups.Wanted(List.of(), folder.resolve(name), since, Duration.ofSeconds(3))));
+    }
+
+    @Test
+    void idleGroupsAndRestartsCauseNoFullSectionBeforeAnUpgrade() throws IOException {
+        ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
+        backups.cluster.settings().initialVersion(ProtocolVersion.FIFTH);
+        backups.deploy("Order");
+        String marker = write(backups, "Order", 100);
+        backups.erase("Order", "victim");
+        Optional<Path> base = Optional.empty();
+
+        for (int round = 0; round < 6; round++) {
+            backups.awaitPoint();
+            backups.awaitPoint();
+            BackupReport report = backUp(backups, "file" + round, base);
+            assertEquals(List.of(), report.wholeAgain());
+            base = Optional.of(report.file());
+            if (round == 2) {
+                write(backups, "Order", 1);
+            }
+            backups.deploy("Order");
+        }
+
+        assertEquals(1, backups.store.countObjectsWith(marker));
+        backups.assertRestores(backups.awaitPoint(), "Order");
+    }
+
     /** With a point before the purge, the log still reaches back to the chain afterwards. */
     @ParameterizedTest
     @CsvSource({"6, 0, false", "6, 0, true", "6, 1, true", "5, 0, true"})
@@ -190,6 +240,7 @@ class ScheduledBackupsTest {
                 Optional.of(contents),
                 PointPlan.Kind.WITH_SNAPSHOTS,
                 0,
+                () -> false,
                 Set.of(),
                 () -> false,
                 () -> {});
@@ -232,6 +283,7 @@ class ScheduledBackupsTest {
                 @Override
                 public void next(BackupReader.Place place) {
                     assertTrue(place.kind() <= BackupFormat.TAIL);
+                    assertTrue(place.kind() != BackupFormat.GROUP_END || place.bodyBytes() == 2 * Long.BYTES);
                 }
             });
         }

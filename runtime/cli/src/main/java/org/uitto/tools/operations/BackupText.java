@@ -46,7 +46,7 @@ final class BackupText {
             warnings.add(
                     "Restore points are partial, because " + status.omitted()
                             + " cannot be copied. Deploy, repair or retire these groups."
-                            + " Until then their last copies do not expire, and keep entities that were erased after they were made.");
+                            + " Until then their last copies do not expire, and may keep erased entities for which \"erase\" has reported no time.");
         }
         return warnings;
     }

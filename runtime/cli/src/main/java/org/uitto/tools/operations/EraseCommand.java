@@ -1,6 +1,7 @@
 package org.uitto.tools.operations;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -37,10 +38,15 @@ public final class EraseCommand extends ClusterCommand {
             names = "--wait",
             defaultValue = "60",
             paramLabel = "SECONDS",
-            description = "How long to wait for all members after the erasure. Default: ${DEFAULT-VALUE} s.")
+            description =
+                    "How long to wait for all members after the erasure, and then for a restore point. Default: ${DEFAULT-VALUE} s.")
     private double waitSeconds = 60;
 
     private Optional<BackupStatus> backups = Optional.empty();
+    private Optional<Instant> expiry = Optional.empty();
+
+    /** The reason why the backups have no {@link #expiry} yet. */
+    private String pending = "";
 
     @Override
     public Integer call() {
@@ -75,9 +81,22 @@ public final class EraseCommand extends ClusterCommand {
                         .toCompletableFuture()
                         .join();
             }
+            if (backups.isPresent()) {
+                awaitExpiry(erasure, key, wait.compareTo(timeout) > 0 ? wait : timeout);
+            }
             return report(status);
         } catch (CompletionException e) {
             return fail("unknown", (yes ? "The erasure is committed. " : "") + reasonOf(e), ExitCode.FAILED);
+        }
+    }
+
+    private void awaitExpiry(EntityErasure erasure, EntityTypeKey<?> key, Duration wait) {
+        try {
+            expiry = erasure.awaitBackupExpiry(key, id, wait)
+                    .toCompletableFuture()
+                    .join();
+        } catch (CompletionException e) {
+            pending = reasonOf(e);
         }
     }
 
@@ -88,14 +107,15 @@ public final class EraseCommand extends ClusterCommand {
     private int report(ErasureStatus status) {
         String entity = type + " \"" + id + "\"";
         if (status.isComplete()) {
-            printJson("done", status, "");
+            printJson("done", status, pending);
             printText(entity + " is erased from the disks of all members. Backups may still contain it.");
-            backups.ifPresent(known -> printText("The last one in " + known.location() + " that does expires by "
-                    + known.expiry()
-                    + (known.errors().isEmpty() ? "." : ", or later, because backups are failing. See \"status\".")));
-            backups.ifPresent(
-                    known -> printText(
-                            "Before you remove or roll back a type that had its data, wait until \"status\" has shown two more complete restore points. An earlier copy would be kept until the type is retired."));
+            expiry.ifPresent(
+                    time -> printText("The last one in " + backups.orElseThrow().location() + " that does expires by "
+                            + time + ". Backups must keep succeeding until then."));
+            if (!pending.isEmpty()) {
+                printText(pending);
+                printText("To get the time, run this command again without --yes.");
+            }
             return ExitCode.OK;
         } else if (status.isErased()) {
             printJson("under-way", status, "");
@@ -127,7 +147,7 @@ public final class EraseCommand extends ClusterCommand {
                                         .put("node", member.node())
                                         .put("reason", member.reason()))
                                 .toList())
-                .put("backups_expire", backups.map(BackupStatus::expiry))
+                .put("backups_expire", expiry)
                 .put("reason", reason));
     }
 }

@@ -9,6 +9,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 public sealed interface BackupStatusMessage extends NoSerializationVerificationNeeded, DeadLetterSuppression {
     String ACTOR = "uitto-backups";
 
+    /**
+     * The actor that replies to {@link GetReport} only after it has stored a restore point that started after the request, or else with an error. The
+     * reply's omitted groups include those of the preceding point. Release 0.5 lacks this actor.
+     */
+    String POINT_ACTOR = "uitto-backup-points";
+
     record GetReport(ActorRef<Report> replyTo) implements BackupStatusMessage {}
 
     /**

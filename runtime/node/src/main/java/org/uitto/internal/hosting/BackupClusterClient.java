@@ -206,14 +206,15 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     }
 
     @Override
-    public CompletionStage<Long> purgedIndex(GroupId group, String contact, Duration timeout) {
+    public CompletionStage<Long> erasureIndex(GroupId group, String contact, long lastIndex, Duration timeout) {
         return adminClient
                 .query(
                         adminClient.replicaPath(group, contact),
                         ErasureProgress.class,
                         replyTo -> new GetErasure("", replyTo),
                         timeout)
-                .thenApply(ErasureProgress::purgedIndex);
+                .thenApply(progress ->
+                        progress.appliedIndex() < lastIndex ? lastIndex : Math.min(progress.erasureIndex(), lastIndex));
     }
 
     @Override
@@ -252,7 +253,15 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
 
     @Override
     public CompletionStage<Optional<BackupStatusMessage.Report>> report(String contact, Duration timeout) {
-        String path = adminClient.pathOf(BackupStatusMessage.ACTOR, contact);
+        return reportOf(adminClient.pathOf(BackupStatusMessage.ACTOR, contact), timeout);
+    }
+
+    @Override
+    public CompletionStage<Optional<BackupStatusMessage.Report>> requestPoint(String contact, Duration timeout) {
+        return reportOf(adminClient.pathOf(BackupStatusMessage.POINT_ACTOR, contact), timeout);
+    }
+
+    private CompletionStage<Optional<BackupStatusMessage.Report>> reportOf(String path, Duration timeout) {
         return CompletionStageConverter.of(
                         system, Patterns.ask(environment.remoting().select(path), new Identify(0), timeout))
                 .thenCompose(

@@ -155,7 +155,9 @@ final class RestoreMarker {
                 Files.createDirectories(BackupSettings.workDirectory(config)).resolve(name);
         try (ObjectStore store = ObjectStore.open(source, config)) {
             Set<String> objects = store.list("").keySet();
-            if (!objects.isEmpty() && !objects.contains(name)) { // A deleted location is not created again.
+            if (objects.isEmpty()) { // It may be unmounted, and return without the object.
+                throw new IOException(source + " is empty or missing.");
+            } else if (!objects.contains(name)) {
                 store.create(
                         name, Files.writeString(file, "Other nodes have joined the restored node " + node + ".\n"));
             }

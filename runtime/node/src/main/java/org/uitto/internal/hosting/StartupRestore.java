@@ -107,7 +107,7 @@ public final class StartupRestore {
         }
         requireUnusedLocation();
         Optional<RestoreMarker> marker = RestoreMarker.of(environment);
-        if (marker.isPresent() && BackupSettings.of(config).isEmpty()) {
+        if (marker.isPresent()) {
             marker.get().requireAbsent();
         }
         Optional<Instant> time = Optional.of(config.getString(BackupSettings.RESTORE_AT))

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -249,7 +250,16 @@ class ContinuousBackupCommandsTest {
                     .withFallback(ActorSystems.load(Path.of(node(name, ""))))
                     .resolve();
 
-            awaitPoint(start(settings));
+            ActorSystem<Void> node = start(settings);
+            awaitPoint(node);
+            deposit(node, 5);
+            String client = write("client.conf", """
+                    uitto.contact-points = ["127.0.0.1:%d"]
+                    pekko.remote.artery { transport = tls-tcp, ssl = %s }
+                    """.formatted(
+                            node.address().getPort().orElseThrow(),
+                            settings.getValue("pekko.remote.artery.ssl").render(ConfigRenderOptions.concise())));
+            assertPrints(0, "that does expires by ", "erase", "Account", "ann", "--yes", "--config", client);
 
             assertPrints(0, "intact restore point", "restore", backups.toString(), "--verify");
         }

@@ -44,6 +44,7 @@ class RequestAuthorizationTest {
     /** These need an operator's certificate only to remove messages. */
     private static final String PARTLY_OPERATOR = "MessageCommand.ForgetPeer MessageCommand.RetryOrDiscard";
 
+    /** {@code GetReport} can also cause a restore point, as part of an erasure. Its reply has no data of the backup. */
     private static final String ANY_CERTIFICATE = """
         BackupStatusMessage.GetReport
         EntityCommand.Count EntityCommand.Delete EntityCommand.Erase EntityCommand.ForgetImport EntityCommand.GetGroups

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,13 +57,17 @@ record PointReader(String location, ObjectStore store, Runnable onProgress) {
         }
     }
 
-    /** Returns each full backup with its increments, oldest first. */
+    /** Returns each full backup with its increments, in the order of their last points. The late upload of a full backup thus precedes the chain that was continued. */
     List<List<RestorePoint>> chains() throws IOException {
         List<RestorePoint> points = RestorePoint.among(store.list("").keySet());
         onProgress.run();
-        return List.copyOf(points.stream()
+        return points.stream()
                 .collect(Collectors.groupingBy(RestorePoint::fullSequence, TreeMap::new, Collectors.toList()))
-                .values());
+                .values()
+                .stream()
+                .sorted(Comparator.comparingLong(
+                        chain -> chain.get(chain.size() - 1).sequence()))
+                .toList();
     }
 
     byte[] readRange(String name, long offset, int length) throws IOException {

@@ -18,6 +18,9 @@ final class PointRequests {
     private final List<Consumer<Report>> uploading = new ArrayList<>();
     private long earliestNanos;
 
+    /** False for the first point after a failure or a change of the lease, because an earlier upload with its number may still arrive and supersede it. */
+    private boolean followsOwnPoint;
+
     PointRequests(Platform platform) {
         this.platform = platform;
         this.earliestNanos = platform.nanoTime();
@@ -33,8 +36,10 @@ final class PointRequests {
     }
 
     synchronized void onCopyStarted() {
-        copying.addAll(waiting);
-        waiting.clear();
+        if (followsOwnPoint) {
+            copying.addAll(waiting);
+            waiting.clear();
+        }
     }
 
     synchronized void onUploadStarted() {
@@ -44,11 +49,13 @@ final class PointRequests {
     }
 
     synchronized void onStored(Report report) {
+        followsOwnPoint = true;
         reply(uploading, report);
     }
 
     /** Replies to all callers with a report that has an error. */
     synchronized void onFailure(Report report) {
+        followsOwnPoint = false;
         List.of(uploading, copying, waiting).forEach(callers -> reply(callers, report));
     }
 

@@ -29,6 +29,7 @@ class TestingPageTest {
             "samples",
             "runtime/server",
             "runtime/cli",
+            "runtime/rocksdb",
             "samples/redis",
             "samples/etcd",
             "samples/examples",

@@ -51,7 +51,7 @@ class ErasurePageTest {
 
     record Address(String street) implements KryoSerializable {}
 
-    static final class Customer extends ReplicatedBehavior<Move, Address, Address> {
+    static class Customer extends ReplicatedBehavior<Move, Address, Address> {
         static final EntityTypeKey<Move> KEY = EntityTypeKey.create(Move.class, "Customer");
 
         @Override

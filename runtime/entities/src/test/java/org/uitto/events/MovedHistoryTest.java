@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Counter;
+import org.uitto.LoggedLines;
 import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
@@ -36,6 +37,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.internal.events.EventFeed;
 
 /** The event history of a compacted log follows its group to another node, and through a backup. */
 @Tag("thorough")
@@ -106,6 +108,27 @@ class MovedHistoryTest {
         assertEquals(LongStream.rangeClosed(1, last).boxed().toList(), values);
     }
 
+    /** Starts the members a and b and the new node d. Only the stopped member c has the first 30 of 31 events. */
+    private Operations startWithoutTheOnlyHolderOfTheHistory(String keep) throws Exception {
+        cluster.close();
+        cluster = new LoopbackCluster(SHARED, "a", "b", "c", "d").withJoining("d");
+        Operations first = start("a", settings("a", "log"));
+        start("b", settings("b", "log"));
+        start("c", settings("c", keep));
+        add(1, 30);
+        for (String node : List.of("a", "b")) {
+            joined(Raft.get(cluster.system(node))
+                    .<Counter.Command, Long>read(NAME, Consistency.linearizable(), Counter.GetValue::new, PATIENCE));
+            joined(first.takeSnapshot(NAME, cluster.contact(node), PATIENCE));
+        }
+        List.of("a", "b", "c").forEach(cluster::stop);
+        Operations operations = start("a", settings("a", keep));
+        start("b", settings("b", keep));
+        start("d", settings("d", keep));
+        add(31, 31);
+        return operations;
+    }
+
     @Test
     void aReplacementIsDoneOnlyWhenTheNewNodeHasTheHistory() throws Exception {
         Operations operations = start("a", settings("a", "all"));
@@ -134,22 +157,7 @@ class MovedHistoryTest {
     /** The runbook's procedure for a change that waits for events that only a lost member may have. */
     @Test
     void aChangeThatWaitsForALostMemberIsCompletedInTwoSteps() throws Exception {
-        cluster.close();
-        cluster = new LoopbackCluster(SHARED, "a", "b", "c", "d").withJoining("d");
-        Operations first = start("a", settings("a", "log"));
-        start("b", settings("b", "log"));
-        start("c", settings("c", "all"));
-        add(1, 30);
-        for (String node : List.of("a", "b")) {
-            joined(Raft.get(cluster.system(node))
-                    .<Counter.Command, Long>read(NAME, Consistency.linearizable(), Counter.GetValue::new, PATIENCE));
-            joined(first.takeSnapshot(NAME, cluster.contact(node), PATIENCE));
-        }
-        List.of("a", "b", "c").forEach(cluster::stop);
-        Operations operations = start("a", settings("a", "all"));
-        start("b", settings("b", "all"));
-        start("d", settings("d", "all"));
-        add(31, 31);
+        Operations operations = startWithoutTheOnlyHolderOfTheHistory("all");
         NodeId lost = new NodeId("c");
         NodeId added = new NodeId("d");
         Member address = Member.at(cluster.contact("d"));
@@ -168,6 +176,35 @@ class MovedHistoryTest {
 
         cluster.stop("b");
         assertEquals(LongStream.rangeClosed(1, 32).sum(), LoopbackCluster.increment(cluster.system("d"), NAME, 32));
+    }
+
+    /** The runbook's procedure for a new node that has given up events while their only holder was unreachable. */
+    @Tag("long")
+    @Test
+    void aNewNodeWithAGapCopiesTheHistoryAfterARestartWithoutData() throws Exception {
+        Operations operations = startWithoutTheOnlyHolderOfTheHistory("7d");
+        NodeId added = new NodeId("d");
+        Member address = Member.at(cluster.contact("d"));
+        try (LoggedLines log = new LoggedLines(EventFeed.class)) {
+            joined(operations.changeMembers(NAME, MembershipChange.NONE.addingLearner(added, address), PATIENCE));
+            waitAtMost(PATIENCE.multipliedBy(2))
+                    .timeoutMessage(() -> log.all().toString())
+                    .until(() -> log.all().stream()
+                            .anyMatch(line -> line.matches(".*/d\\b.* are lost: no reachable node has them")));
+        }
+        start("c", settings("c", "7d"));
+        assertEventsUpTo(31, "c");
+        MembershipChange change = MembershipChange.NONE.promoting(added).removing(new NodeId("c"));
+        MembershipOutcome waiting = joined(operations.changeMembers(NAME, change, Duration.ofSeconds(10)));
+        assertTrue(waiting.reason().contains("[d] must also have the event history"), waiting::toString);
+
+        cluster.stop("d");
+        start("d", settings("empty-d", "7d"));
+
+        MembershipOutcome outcome = joined(operations.changeMembers(NAME, change, PATIENCE));
+        assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
+        cluster.stop("c");
+        assertEventsUpTo(31, "d");
     }
 
     @Test

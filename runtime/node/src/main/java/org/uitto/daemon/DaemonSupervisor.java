@@ -95,6 +95,7 @@ final class DaemonSupervisor<T> extends AbstractBehavior<DaemonSupervisor.Input>
     private DaemonSupervisor(
             ActorContext<Input> context, TimerScheduler<Input> timers, ProcessSetup<T> process, LeaseSet leases) {
         super(context);
+        context.setLoggerName(DaemonSupervisor.class);
         this.timers = timers;
         this.process = process;
         this.settings = process.settings();

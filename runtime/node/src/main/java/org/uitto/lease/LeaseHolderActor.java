@@ -104,6 +104,7 @@ final class LeaseHolderActor extends AbstractBehavior<LeaseHolderActor.Input> {
 
     private LeaseHolderActor(ActorContext<Input> context, TimerScheduler<Input> timers, KeeperSetup setup) {
         super(context);
+        context.setLoggerName(LeaseHolderActor.class);
         this.timers = timers;
         this.setup = setup;
     }

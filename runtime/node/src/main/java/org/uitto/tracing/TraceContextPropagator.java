@@ -77,6 +77,7 @@ final class TraceContextPropagator extends AbstractBehavior<Object> {
 
     private TraceContextPropagator(ActorContext<Object> context, TimerScheduler<Object> timers, Start start) {
         super(context);
+        context.setLoggerName(TraceContextPropagator.class);
         this.timers = timers;
         this.members = start.members();
         this.times = start.times();

@@ -68,6 +68,7 @@ final class ChunkingActor extends AbstractBehavior<Object> {
             Consumer<QueuedMessage> onDone,
             BiConsumer<String, Address> onIncoming) {
         super(context);
+        context.setLoggerName(ChunkingActor.class);
         Config config = context.getSystem().settings().config();
         this.timers = timers;
         this.resolver = ActorRefResolver.get(context.getSystem());

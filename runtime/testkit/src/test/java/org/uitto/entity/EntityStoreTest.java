@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,8 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.entity.Notebook.Fault;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.idempotency.KeyRows;
 
 /** Runs the same cases on the heap store and the simulated disk store, which fails a test if a replica reads it on its own thread. */
@@ -362,6 +365,48 @@ class EntityStoreTest {
         NotebookCluster cluster = started(isOnDisk);
         cluster.write(IDS, "one");
         NodeId node = cluster.follower();
+        var split = splitUntilStuck(cluster, node);
+
+        cluster.restart(node);
+        cluster.join(split);
+        assertEquals(List.of(), cluster.sliceProblems());
+    }
+
+    /** The runbook's remedy for a split that waits for a lost member. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aStuckSplitFinishesWhenItsLostMemberIsRemovedOrReplaced(boolean isOnDisk, boolean isReplaced) {
+        NotebookCluster cluster = NotebookCluster.stopped(SEED, 4);
+        cluster.settings().diskStoreChance(isOnDisk ? 1 : 0);
+        List<NodeId> initial = cluster.nodes().subList(0, 3);
+        initial.forEach(node -> cluster.restart(node, initial));
+        cluster.restart(NotebookCluster.CLIENT, initial);
+        cluster.settle();
+        cluster.write(IDS, "one");
+        NodeId lost = cluster.follower();
+        var split = splitUntilStuck(cluster, lost);
+        MembershipChange change = MembershipChange.NONE.removing(lost);
+        if (isReplaced) {
+            NodeId added = cluster.nodes().get(3);
+            cluster.restart(added, initial);
+            change = change.adding(added, NotebookCluster.memberAt(added));
+        }
+
+        var operations =
+                cluster.processOf(NotebookCluster.CLIENT).orElseThrow().raft().operations();
+        for (String group : List.of(Notebook.KEY.group(), "entities2-" + Notebook.KEY.name())) {
+            MembershipOutcome outcome = cluster.join(operations.changeMembers(group, change, Duration.ofMinutes(1)));
+            assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
+        }
+
+        cluster.join(split);
+        assertEquals(List.of(), cluster.sliceProblems());
+        IDS.forEach(id -> assertEquals("one", cluster.show(id)));
+    }
+
+    /** Starts a split, kills {@code node} during its cut, and checks that the split is reported as stuck. */
+    private static CompletionStage<?> splitUntilStuck(NotebookCluster cluster, NodeId node) {
         var split = cluster.client().split(512, Duration.ofMinutes(10));
         while (cluster.join(cluster.client().layout(TIMEOUT))
                 .pending()
@@ -375,8 +420,6 @@ class EntityStoreTest {
         assertTrue(
                 cluster.sliceProblems().toString().contains("has been in phase CUT"),
                 () -> cluster.sliceProblems().toString());
-        cluster.restart(node);
-        cluster.join(split);
-        assertEquals(List.of(), cluster.sliceProblems());
+        return split;
     }
 }

@@ -66,11 +66,11 @@ final class NotebookCluster extends SimulatedCluster {
     @Nullable
     NodeId diverging;
 
-    private NotebookCluster(World world) {
+    private NotebookCluster(World world, int nodeCount) {
         super(
                 world,
                 world.boot(CONFIG),
-                nodes("n", 3),
+                nodes("n", nodeCount),
                 new ClusterSettings(
                                 new RaftSettings(
                                         Duration.ofMillis(100),
@@ -89,7 +89,7 @@ final class NotebookCluster extends SimulatedCluster {
     }
 
     static NotebookCluster started(long seed, boolean isOnDisk, int version) {
-        NotebookCluster cluster = new NotebookCluster(World.ofSeed(seed));
+        NotebookCluster cluster = stopped(seed);
         cluster.settings().diskStoreChance(isOnDisk ? 1 : 0).initialVersion(version);
         cluster.restart(CLIENT);
         cluster.restartAll();
@@ -97,7 +97,11 @@ final class NotebookCluster extends SimulatedCluster {
     }
 
     static NotebookCluster stopped(long seed) {
-        return new NotebookCluster(World.ofSeed(seed));
+        return stopped(seed, 3);
+    }
+
+    static NotebookCluster stopped(long seed, int nodeCount) {
+        return new NotebookCluster(World.ofSeed(seed), nodeCount);
     }
 
     void restart(NodeId machine) {

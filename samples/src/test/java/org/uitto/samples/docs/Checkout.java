@@ -40,7 +40,7 @@ final class Checkout implements AutoCloseable {
     private static final int LAST_LINES = 20;
 
     /** The notice that the JVM prints about options from the environment. */
-    private static final String JVM_NOTICE = "NOTE: Picked up ";
+    private static final Pattern JVM_NOTICE = Pattern.compile("(NOTE: )?Picked up \\w+: ");
 
     /** A class data sharing archive, which halves the startup work of later nodes. */
     private static final String ARCHIVE = "node.jsa";
@@ -159,7 +159,7 @@ final class Checkout implements AutoCloseable {
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             String text = output.lines()
-                    .filter(line -> !line.startsWith(JVM_NOTICE))
+                    .filter(line -> !JVM_NOTICE.matcher(line).lookingAt())
                     .map(line -> line + "\n")
                     .collect(Collectors.joining());
             return new CommandResult(process.waitFor(), withPortsOfThePages(text));

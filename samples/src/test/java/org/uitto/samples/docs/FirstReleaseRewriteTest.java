@@ -78,6 +78,43 @@ class FirstReleaseRewriteTest {
             }
             """;
 
+    private static final String ORDINARY_ACTOR = """
+            import com.typesafe.config.ConfigFactory;
+            import org.apache.pekko.actor.*;
+            import org.apache.pekko.persistence.*;
+            import org.uitto.kryo.KryoSerializable;
+
+            public class Box extends AbstractPersistentActor {
+                public record Size(%s) implements KryoSerializable {}
+                private Size size = new Size(0, 0);
+
+                public String persistenceId() { return "box"; }
+                public Receive createReceiveRecover() {
+                    return receiveBuilder()
+                            .match(Size.class, event -> size = event)
+                            .match(SnapshotOffer.class, offer -> size = (Size) offer.snapshot())
+                            .build();
+                }
+                public Receive createReceive() {
+                    return receiveBuilder()
+                            .matchEquals("write", step -> persist(new Size(3, 4), event -> { size = event; context().stop(self()); }))
+                            .matchEquals("rewrite", step -> saveSnapshot(size))
+                            .match(SaveSnapshotSuccess.class, saved -> deleteMessages(saved.metadata().sequenceNr()))
+                            .matchAny(last -> context().stop(self()))
+                            .build();
+                }
+                public void postStop() {
+                    System.out.println("width " + size.width() + ", height " + size.height());
+                    Runtime.getRuntime().halt(0);
+                }
+
+                public static void main(String[] args) {
+                    var settings = ConfigFactory.load(ConfigFactory.parseFile(new java.io.File("box.conf")));
+                    ActorSystem.create("box", settings).actorOf(Props.create(Box.class)).tell(args[0], null);
+                }
+            }
+            """;
+
     @TempDir
     private Path folder = Path.of("");
 
@@ -101,14 +138,28 @@ class FirstReleaseRewriteTest {
                     """.formatted(node, ports[i], ports[0], ports[1]));
         }
 
-        run(ReleasedJar.path(), "long width, long height", "write");
-        run(LocalCluster.OWN_CLASS_PATH, "long width, long height", "rewrite");
-        run(LocalCluster.OWN_CLASS_PATH, "long height, long width", "read");
+        rewriteAndReorder(PROGRAM);
     }
 
-    private void run(String library, String fields, String step) throws Exception {
-        Path source = Files.writeString(
-                folder.resolve("Box.java"), PROGRAM.formatted(fields, step.equals("rewrite") ? REWRITE : ""));
+    @Test
+    void aSnapshotLetsTheFieldsOfAnOrdinaryActorBeReordered() throws Exception {
+        Files.writeString(folder.resolve("box.conf"), """
+                uitto { journal.directory = journal, snapshot-store.directory = snapshots }
+                uitto.kryo.registrations { "Box$Size" = 5001 }
+                pekko.persistence { journal.plugin = uitto.journal, snapshot-store.plugin = uitto.snapshot-store }
+                """);
+
+        rewriteAndReorder(ORDINARY_ACTOR);
+    }
+
+    private void rewriteAndReorder(String program) throws Exception {
+        run(ReleasedJar.path(), program.formatted("long width, long height", ""), "write");
+        run(LocalCluster.OWN_CLASS_PATH, program.formatted("long width, long height", REWRITE), "rewrite");
+        run(LocalCluster.OWN_CLASS_PATH, program.formatted("long height, long width", ""), "read");
+    }
+
+    private void run(String library, String program, String step) throws Exception {
+        Path source = Files.writeString(folder.resolve("Box.java"), program);
         assertEquals(
                 0,
                 ToolProvider.getSystemJavaCompiler()

@@ -48,6 +48,7 @@ public final class LeaderMover extends AbstractBehavior<LeaderMover.Input> {
             LeaderPlacement placement,
             LongSupplier clock) {
         super(context);
+        context.setLoggerName(LeaderMover.class);
         this.replicas = replicas;
         this.placement = placement;
         this.clock = clock;

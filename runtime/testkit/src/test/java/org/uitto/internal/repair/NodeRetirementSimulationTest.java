@@ -117,6 +117,20 @@ class NodeRetirementSimulationTest {
         cluster.verify(false);
     }
 
+    /** The runbook's remedy for UittoRepairStopped. */
+    @Tag("long")
+    @Test
+    void retiringTheNodesOfALostZoneLetsRepairContinue() {
+        RepairCluster cluster = RepairCluster.balanced(1, 6);
+        List.of(n(2), n(5)).forEach(cluster::kill);
+        cluster.await(() -> cluster.isIn(NodesStatus.State.STOPPED, "are silent"));
+
+        retire(cluster, n(2), n(5));
+
+        cluster.await(() -> cluster.isIn(NodesStatus.State.IDLE, ""));
+        cluster.verify(false);
+    }
+
     @Tag("thorough")
     @Test
     void aLostNodeIsRetiredButErasuresStillWaitForItsDisk() {

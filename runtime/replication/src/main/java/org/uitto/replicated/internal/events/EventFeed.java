@@ -119,6 +119,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     private EventFeed(ActorContext<Input> context, TimerScheduler<Input> timers, FeedSetup setup) {
         super(context);
+        context.setLoggerName(EventFeed.class); // Otherwise the first timer names the logger after a class of Pekko.
         this.setup = setup;
         this.codec = new ValueCodec(context.getSystem());
         this.pageBytes =

@@ -90,6 +90,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private Proxy(ActorContext<Object> context, TimerScheduler<Object> timers, ProxySetup setup) {
         super(context);
+        context.setLoggerName(Proxy.class);
         this.setup = setup;
         this.settings = setup.settings();
         this.timers = timers;

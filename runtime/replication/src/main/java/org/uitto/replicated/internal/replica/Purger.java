@@ -88,6 +88,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
 
     private Purger(ActorContext<Input> context, TimerScheduler<Input> timers, Parts parts) {
         super(context);
+        context.setLoggerName(Purger.class);
         this.timers = timers;
         this.parts = parts;
         this.platform = Platform.of(context.getSystem());

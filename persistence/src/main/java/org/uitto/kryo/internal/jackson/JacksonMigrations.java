@@ -87,7 +87,7 @@ public final class JacksonMigrations {
             Optional<String> unmigrated = before.namesNotSharedWith(after).stream()
                     .filter(name -> !isMigrated && visible.wasMigrated(manifest, name))
                     .findFirst();
-            if (unmigrated.isPresent()) {
+            if (unmigrated.isPresent() && !precedesMigration(stored)) {
                 return unmigrated;
             } else if (isMigrated) {
                 addSample(className, manifest, before, after);
@@ -99,6 +99,16 @@ public final class JacksonMigrations {
             reportUndeclaredChange(className, own, bytes, writer.apply(value), listener);
         }
         return Optional.empty();
+    }
+
+    /** Returns whether this release writes a version, and only reads the next one. It is then older than the migration, and has not removed it. */
+    private boolean precedesMigration(Format stored) {
+        int version = versionIn(stored.manifest);
+        return JacksonMapper.of(stored.serializer)
+                .map(mapper -> migrationsIn(mapper.settings(system)).get(JacksonMapper.classNameIn(stored.manifest)))
+                .filter(migration -> currentVersionOf(migration) == version
+                        && declaredBy(migration, "supportedForwardVersion") > version)
+                .isPresent();
     }
 
     /** Reports data that an alias or a constructor has changed. If a value is gone, a newer class may have written it. */
@@ -156,10 +166,14 @@ public final class JacksonMigrations {
     }
 
     private int currentVersionOf(Object migrationClass) {
+        return declaredBy(migrationClass, "currentVersion");
+    }
+
+    private int declaredBy(Object migrationClass, String method) {
         Object migration = system.dynamicAccess()
                 .createInstanceFor(migrationClass.toString(), List$.MODULE$.empty(), ClassTag$.MODULE$.AnyRef())
                 .get();
-        return (Integer) Reflection.get(migration, MIGRATION, "currentVersion");
+        return (Integer) Reflection.get(migration, MIGRATION, method);
     }
 
     /** Returns whether a Jackson serializer has a migration for this class. One that writes no class names has it for a supertype. */

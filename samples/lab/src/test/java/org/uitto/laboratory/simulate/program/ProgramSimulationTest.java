@@ -100,6 +100,12 @@ class ProgramSimulationTest {
         assertTrue(runReleases(2, 7).containsAll(Set.of("RELEASE: FILL_FIELD", "PROGRAM: JACKSON")));
     }
 
+    @Tag("thorough")
+    @Test
+    void oldEventsAreReadByTheReleaseBeforeAJacksonMigration() {
+        assertTrue(runReleases(1088, 1088).containsAll(Set.of("RELEASE: FILL_FIELD", "PROGRAM: JACKSON")));
+    }
+
     @Tag("long")
     @Test
     void aSearchDeploysEveryKindOfRelease() {

@@ -14,6 +14,7 @@ import org.uitto.kryo.internal.schema.FieldRemovals.Successor;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.kryo.internal.schema.RegisteredType;
+import org.uitto.kryo.internal.schema.VersionListener;
 
 /** Finds the {@link SchemaFieldMapping} for the next object, and caches the last one. One per serializer and Kryo instance. */
 @SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.
@@ -84,11 +85,13 @@ final class ReadPlanCache {
         return latest;
     }
 
-    /** Refuses the data of a release that has removed a field which this one may use. Ordinary actors have no listener, and get the default. */
+    /** Refuses a logged state without a field that this release may use. A new event, command or reply never had a value in it. */
     private void requireAllFields(SchemaFieldMapping plan) {
+        VersionListener<Omission> listener = context.versionListener();
         for (Incompatibility each : plan.incompatibilities()) {
             if (each.kind() == Incompatibility.Kind.DROPPED_FIELD) {
-                if (context.isTolerant()
+                if (listener != null
+                        && listener.replacesState()
                         && !registry.versions().removals().isAccepted(each.classId(), each.part(), visibleVersions())) {
                     throw new KryoException(each.text());
                 }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.ConstantNames;
@@ -98,6 +99,18 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
                 .forEach(registered -> Stream.ofNullable(registered.type().getAnnotation(Removed.class))
                         .flatMap(removed -> Stream.of(removed.value()))
                         .forEach(field -> action.accept(registered.id(), field)));
+    }
+
+    @Override
+    public boolean declaresSupertypeOf(int id, Class<?> part) {
+        Class<?> type = classOf(id);
+        return type != null
+                && hasFields(id)
+                && ClassModel.of(type)
+                        .declaredClasses()
+                        .anyMatch(declared -> !ClassModel.isJdk(declared)
+                                && declared != KryoSerializable.class
+                                && declared.isAssignableFrom(part));
     }
 
     /** Logs once that a field is read from the data of a release that has removed it. */

@@ -206,6 +206,11 @@ public final class SerializerBindings {
         return versionCheck;
     }
 
+    /** Describes the migrations between the Jackson properties of a class that may have been skipped. */
+    public List<String> skippedMigrations(Class<?> type) {
+        return versionCheck.skippedMigrations(type).toList();
+    }
+
     /** Returns the Jackson properties that earlier releases had in a class, and that this one does not write. */
     public List<Omission> droppedProperties(Class<?> type) {
         return versionCheck.droppedFrom(type).stream()

@@ -95,10 +95,10 @@ public final class StoredValue {
     /**
      * Deserializes the value with the classes of this process, by the rules of {@code docs/guide/schema-evolution.md}.
      *
-     * @param omissions receives the unknown fields, which are skipped; may be a {@link VersionListener}. Null if the caller ignores all removed fields
+     * @param omissions receives the unknown fields, which are skipped; may be a {@link VersionListener}
      * @throws KryoSerializationException if other classes are needed. The caller must then keep the value
      */
-    public Object value(KryoCodec codec, @Nullable Consumer<Omission> omissions) throws KryoSerializationException {
+    public Object value(KryoCodec codec, Consumer<Omission> omissions) throws KryoSerializationException {
         shapes.requireMigrations(codec.versions());
         KryoContext context = codec.borrow();
         try {

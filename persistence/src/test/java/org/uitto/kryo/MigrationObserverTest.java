@@ -359,14 +359,48 @@ final class MigrationObserverTest {
     }
 
     @Test
-    void anOlderClassReadsTheDefaultOfARemovedFieldOnlyIfItDeclaresThat() throws Exception {
+    void aLoggedStateGetsTheDefaultOfARemovedFieldOnlyIfItsClassDeclaresThat() throws Exception {
         StoredValue newer = StoredValue.of(release(Cents.class).rest(new Cents(500)));
         KryoCodec older = release(Added.class);
         KryoCodec announced = release(Announced.class);
 
-        assertRefused(newer, older, "accept its default with @Removed(\"euros\")");
-        assertThrows(KryoSerializationException.class, () -> newer.value(older), "As a command");
-        assertEquals(new Announced(0, 500), read(newer, announced));
+        VersionListener<Omission> asState = new VersionDifferences<Omission>().forWholeState();
+        String error = assertThrows(KryoSerializationException.class, () -> newer.value(older, asState))
+                .getMessage();
+        assertTrue(error.contains("accept its default with @Removed(\"euros\")"), error);
+        assertEquals(new Added(0, 500), newer.value(older), "As a command");
+        assertEquals(new Added(0, 500), read(newer, older), "As an event");
+        assertEquals(new Announced(0, 500), newer.value(announced, asState));
         assertEquals(new Added(5, 1), read(StoredValue.of(announced.rest(new Announced(5, 1))), older));
+    }
+
+    interface Place {}
+
+    record Town(String city) implements Place {}
+
+    record Street(String city, String zip) implements Place {}
+
+    record Resident(String zip, Place place) {}
+
+    @Removed("zip")
+    record Relocated(Place place) {}
+
+    @Test
+    void aSkippedMigrationAcrossAnInterfaceIsRefused() throws Exception {
+        StoredValue old =
+                StoredValue.of(release(Resident.class, Town.class).rest(new Resident("90100", new Town("Oulu"))));
+
+        assertRefused(old, upgraded(release(Relocated.class, Street.class)), "newer field zip of");
+        assertEquals(new Relocated(new Town("Oulu")), read(old, upgraded(release(Relocated.class, Town.class))));
+    }
+
+    @Test
+    void readingAnOldEventMakesNoStateUnreadable() throws Exception {
+        StoredValue state = StoredValue.of(release(Added.class).rest(new Added(5, 0)));
+        KryoCodec third = upgraded(release(Cents.class));
+
+        read(StoredValue.of(release(Euros.class).rest(new Euros(0))), third);
+
+        assertEquals(new Cents(0), read(state, third));
     }
 }

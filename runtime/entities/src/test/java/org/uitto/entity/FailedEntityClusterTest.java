@@ -233,7 +233,7 @@ class FailedEntityClusterTest {
 
         write(VICTIM, POISON, "two");
         assertEquals("one poison two", show(VICTIM));
-        assertRejectedByName(() -> read("b"));
+        assertEquals("one poison two", read("b"), "The leader serves it");
         ReplicaStatus faulty = status("b");
         assertEquals(VICTIM, faulty.failedEntities().named().get(0).entityId());
         assertEquals(Optional.empty(), faulty.group().trouble());

@@ -102,7 +102,7 @@ class JacksonReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "@JsonIgnoreProperties(\"credit\")"})
+    @ValueSource(strings = {"", "@JsonIgnoreProperties(\"credit\") @NotMigrated(\"credit\")"})
     void aCanaryWhoseSnapshotLacksAPropertyCopiesAPeerAfterItsRollback(String annotation) {
         storesStates = false;
         startWithCredit();
@@ -262,7 +262,7 @@ class JacksonReleasesTest {
     }
 
     @Test
-    void anOlderClassReadsTheDefaultOfARemovedPropertyOnlyIfItDeclaresThat() throws Exception {
+    void aLoggedStateGetsTheDefaultOfARemovedPropertyOnlyIfItsClassDeclaresThat() throws Exception {
         KryoCodec first = release(CREDIT);
         StoredValue old = store(first, CREDIT, "{}");
         String removed = "@Removed(\"credit\") record Account() {}";
@@ -270,9 +270,31 @@ class JacksonReleasesTest {
         StoredValue newer = store(second, removed, "{}");
         KryoCodec older = release(CREDIT, second);
 
-        assertRefused(newer, older, "has written data without it");
-        assertEquals("Account[credit=0]", read(old, older));
-        assertEquals("Account[credit=0]", read(newer, release("@Removed(\"credit\") " + CREDIT, second)));
+        var asState = new VersionDifferences<Omission>().forWholeState();
+        String error = assertThrows(KryoSerializationException.class, () -> newer.value(older, asState))
+                .toString();
+        assertTrue(error.contains("has written data without it"), error);
+        assertEquals("Account[credit=0]", read(newer, older), "As an event");
+        assertEquals("Account[credit=0]", old.value(older, asState).toString());
+        assertEquals(
+                "Account[credit=0]",
+                newer.value(release("@Removed(\"credit\") " + CREDIT, second), asState)
+                        .toString());
+    }
+
+    @Tag("thorough")
+    @Test
+    void aPossiblySkippedMigrationStopsARolloutBeforeAValueNeedsIt() {
+        List.of("a", "b", "c").forEach(node -> deploy(node, CREDIT));
+        put("{}");
+        assertEquals("Account[credit=0]", readFromCanary());
+        String removed = "@Removed(\"credit\") record Account(long cents) {}";
+
+        deploy("c", removed);
+        waitAtMost(TIMEOUT).until(() -> reasons().toString(), text -> text.contains("may have been skipped"));
+
+        deploy("c", "@NotMigrated(\"credit\") " + removed);
+        assertEquals("Account[cents=0]", readFromCanary());
     }
 
     @Test

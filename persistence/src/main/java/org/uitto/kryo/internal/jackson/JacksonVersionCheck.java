@@ -127,7 +127,7 @@ public final class JacksonVersionCheck {
         }
 
         /** Returns why a removal, by this release or by the writer, prevents reading a value. An observed migration has its own check. */
-        Optional<String> refusedRemoval(List<Difference> found, ClassVersions visible) {
+        Optional<String> refusedRemoval(List<Difference> found, ClassVersions visible, boolean replacesState) {
             if (found.isEmpty()) {
                 return Optional.empty();
             }
@@ -137,8 +137,9 @@ public final class JacksonVersionCheck {
                     .toList();
             return Stream.concat(
                             found.stream()
-                                    .filter(each ->
-                                            each.kind() == Kind.MISSING && isStillRemoved(each.property(), recorded))
+                                    .filter(each -> replacesState
+                                            && each.kind() == Kind.MISSING
+                                            && isStillRemoved(each.property(), recorded))
                                     .map(each -> FieldRemovals.missingField(type.getName(), each.property())),
                             JacksonDifferences.skippedMigrations(type, unobserved, recorded))
                     .findFirst();
@@ -237,7 +238,7 @@ public final class JacksonVersionCheck {
                     + " with a higher currentVersion convert the data. If the data is newer, update this node.");
         }
         Optional<String> removal =
-                local.refusedRemoval(found, versions.exchange().visibleTo(listener));
+                local.refusedRemoval(found, versions.exchange().visibleTo(listener), listener.replacesState());
         if (removal.isPresent()) {
             return removal;
         }
@@ -285,6 +286,13 @@ public final class JacksonVersionCheck {
             }
         }
         return dropped;
+    }
+
+    /** Describes the migrations of a class that may have been skipped, judged by its recorded structures alone. */
+    public Stream<String> skippedMigrations(Class<?> type) {
+        return classes.getOrDefault(type, Optional.empty()).stream()
+                .flatMap(local -> local.differences().stream()
+                        .flatMap(each -> local.refusedRemoval(each.all, versions, false).stream()));
     }
 
     Set<String> namesIn(String manifest) {

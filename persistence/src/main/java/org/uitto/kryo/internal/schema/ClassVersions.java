@@ -63,6 +63,9 @@ public final class ClassVersions {
 
         boolean hasRemovedFields();
 
+        /** Returns whether the class with this id declares a field with a supertype of {@code part}, other than one that all classes may have. */
+        boolean declaresSupertypeOf(int id, Class<?> part);
+
         /** Passes each name in the {@code @Removed} of a known class to {@code action}, with the id of that class. */
         void forEachRemovedField(BiConsumer<Integer, String> action);
 
@@ -253,17 +256,7 @@ public final class ClassVersions {
                 && !(own.id() == written.id()
                         && own.form() == written.form()
                         && own.version() == written.version()
-                        && typesOf(own).equals(typesOf(written))
-                        && !hasFreedName(own, written));
-    }
-
-    /** Data that lists a name as removed must be converted before a new field can take that name. */
-    private static boolean hasFreedName(ClassSchema own, ClassSchema written) {
-        return own.form() != ClassSchema.Form.CONSTANT
-                && written.removedFields().stream()
-                        .anyMatch(name -> !own.removed().contains(name)
-                                && own.parts().stream()
-                                        .noneMatch(field -> field.name().equals(name)));
+                        && typesOf(own).equals(typesOf(written)));
     }
 
     private static Set<List<Object>> typesOf(ClassSchema schema) {
@@ -374,7 +367,7 @@ public final class ClassVersions {
     /** Returns what to do about data that still needs a migration from the field {@code source}. */
     public static String remedy(String source) {
         return "Restore the field " + source
-                + " and that code until \"uitto status\" shows no old version of the class, but keep any @Removed. If no field was filled from it,"
+                + " and that code until \"uitto status\" shows no old version of the class. If no field was filled from it,"
                 + " annotate the class with @NotMigrated(\"" + source
                 + "\") instead; see docs/guide/schema-evolution.md";
     }

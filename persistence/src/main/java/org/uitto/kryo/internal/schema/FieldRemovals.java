@@ -87,7 +87,12 @@ public final class FieldRemovals {
 
     /** Records the fields that are newer than those of {@code written}, because converted data no longer shows that. */
     void recordAdditions(ClassSchema written, ClassSchema own) {
-        String older = written.parts().stream().map(FieldSchema::name).collect(Collectors.joining(" "));
+        // Without the removed fields, so that reading an old event never makes a release refuse states that it has
+        // served.
+        String older = written.parts().stream()
+                .filter(field -> own.parts().stream().anyMatch(field::isSameField))
+                .map(FieldSchema::name)
+                .collect(Collectors.joining(" "));
         addedTo(written, own)
                 .filter(field -> own.id() >= RegisteredType.FIRST_USER_ID)
                 .forEach(field -> versions.facts().add(Kind.ADDED_FIELD, own.id() + " " + field.name() + " " + older));
@@ -119,6 +124,27 @@ public final class FieldRemovals {
                             successor(own, removed, j, own.parts().get(j).name())));
         }
         return found;
+    }
+
+    /** Describes the migrations that may have been skipped, judged by the {@code stored} schemas alone. One that was observed has not been. */
+    public List<String> skippedMigrations(Collection<ClassSchema> stored) {
+        List<String> found = new ArrayList<>();
+        for (ClassSchema written : stored) {
+            ClassSchema own = written.id() < RegisteredType.FIRST_USER_ID ? null : classes.local(written.id());
+            if (own != null && written.version() >= own.oldestReadable()) {
+                successorsIn(written, own, stored).stream()
+                        .filter(each -> !isAccepted(written.id(), each.removed.name(), versions)
+                                && !wasMigrated(each.removed, own))
+                        .forEach(each -> found.add(each.refusal));
+            }
+        }
+        return found;
+    }
+
+    private boolean wasMigrated(FieldSchema removed, ClassSchema own) {
+        return versions.readings().anyMatch(each -> isSameClass(each.reader().id(), own.id()) && each.hasInput(removed))
+                || versions.facts().find(Kind.MIGRATION_INPUT, "").stream()
+                        .anyMatch(fact -> fact.endsWith(" " + removed.name()));
     }
 
     private Successor successor(ClassSchema own, FieldSchema removed, int index, String name) {
@@ -165,14 +191,14 @@ public final class FieldRemovals {
         Set<Integer> ids = new HashSet<>(Set.of(written.id()));
         for (boolean hasGrown = true; hasGrown; ) {
             hasGrown = ids.addAll(ofApplication.stream()
-                    .filter(schema -> declaredBy(schema).anyMatch(ids::contains))
+                    .filter(schema -> declaredBy(schema, ofApplication).anyMatch(ids::contains))
                     .map(ClassSchema::id)
                     .toList());
         }
         for (boolean hasGrown = true; hasGrown; ) {
             hasGrown = ids.addAll(ofApplication.stream()
                     .filter(schema -> ids.contains(schema.id()))
-                    .flatMap(FieldRemovals::declaredBy)
+                    .flatMap(schema -> declaredBy(schema, ofApplication))
                     .toList());
         }
         return ofApplication.stream()
@@ -182,8 +208,19 @@ public final class FieldRemovals {
                         .map(field -> field.name() + " of " + classes.nameOf(schema.id())));
     }
 
-    private static Stream<Integer> declaredBy(ClassSchema schema) {
-        return schema.parts().stream().flatMapToInt(FieldSchema::declaredIds).boxed();
+    /** A schema has no id for an interface, so the local class shows which of {@code stored} such a field may hold. */
+    private Stream<Integer> declaredBy(ClassSchema schema, List<ClassSchema> stored) {
+        List<Integer> ids = schema.parts().stream()
+                .flatMapToInt(FieldSchema::declaredIds)
+                .boxed()
+                .toList();
+        return !ids.contains(FieldSchema.ANY_CLASS)
+                ? ids.stream()
+                : Stream.concat(
+                        ids.stream(), stored.stream().map(ClassSchema::id).filter(id -> {
+                            Class<?> part = classes.classOf(id);
+                            return part != null && classes.declaresSupertypeOf(schema.id(), part);
+                        }));
     }
 
     private boolean isSameClass(int id, int otherId) {

@@ -18,7 +18,7 @@ public record Incompatibility(Kind kind, int classId, String part, String text) 
         SOME_VALUES,
         /** A field is skipped without being declared as removed. That loses data unless it has its default value. */
         UNKNOWN_FIELD,
-        /** The writer had removed a field that the class has here, without declaring it as removed. Replicas and their clients refuse such values. */
+        /** The writer had removed a field that the class has here, without declaring it as removed. Replicas refuse such a state in their log. */
         DROPPED_FIELD;
 
         /** Returns whether no value of that version can be read. */

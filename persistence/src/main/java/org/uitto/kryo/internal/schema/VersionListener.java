@@ -29,4 +29,35 @@ public interface VersionListener<Skipped> extends Consumer<Skipped> {
     default boolean usesImportedVersions() {
         return false;
     }
+
+    /** Returns whether the data replaces a whole state. It is then refused if its writer has removed a field, whose stored value would become the default. */
+    default boolean replacesState() {
+        return false;
+    }
+
+    /** Returns a listener for data that {@linkplain #replacesState replaces a state}, which notifies this one. */
+    default VersionListener<Skipped> forWholeState() {
+        VersionListener<Skipped> target = this;
+        return new VersionListener<>() {
+            @Override
+            public void accept(Skipped omission) {
+                target.accept(omission);
+            }
+
+            @Override
+            public void onOtherVersion(String className, boolean isNewer) {
+                target.onOtherVersion(className, isNewer);
+            }
+
+            @Override
+            public boolean comparesValues() {
+                return target.comparesValues();
+            }
+
+            @Override
+            public boolean replacesState() {
+                return true;
+            }
+        };
+    }
 }

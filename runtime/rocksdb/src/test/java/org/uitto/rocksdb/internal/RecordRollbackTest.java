@@ -106,20 +106,6 @@ class RecordRollbackTest {
         assertEquals(Optional.of(new Newer(2, 0)), newer.update("a", account -> new Newer(account.euros() + 1, 0)));
     }
 
-    @Removed("cents")
-    record Announced(int euros, long cents) implements KryoSerializable {}
-
-    @Test
-    void aCallerCanDropAFieldThatTheLeaderAlsoDeclaresAsRemoved() {
-        var leader = deploy(Announced.class, context -> new RecordBehavior<Announced>(context) {});
-        leader.create("a", new Announced(2, 200));
-        ActorSystem<Void> client = start(Dropped.class, Map.of("uitto.contact-points.0", address));
-
-        Records.<Dropped>of(client, key()).blocking().update("a", account -> new Dropped(account.euros() + 2));
-
-        assertEquals(Optional.of(new Announced(4, 0)), leader.get("a"));
-    }
-
     private static void assertRejected(String text, Executable write) {
         String failure = assertThrows(Rejected.class, write).toString();
         assertTrue(failure.contains(text), failure);

@@ -277,11 +277,7 @@ class ReleaseTest {
         assertEquals(new Dropped(1).toString(), grant("anna", READ));
 
         deploy("a", Release.PLAIN); // Without the annotation, the name becomes free for a new field.
-        waitAtMost(TIMEOUT).until(() -> {
-            grant("ben", 0);
-            return !hasOldStates("a");
-        });
-        waitAtMost(TIMEOUT).until(() -> requestSnapshot("a") == SnapshotOutcome.Result.NOTHING_NEW);
+        snapshot("a");
         deploy("a", Release.CREDIT);
         assertCredit(0);
     }
@@ -406,6 +402,7 @@ class ReleaseTest {
 
         restart("c", Release.REPLACED);
         awaitRefusal("c", "@NotMigrated(\"credit\")");
+        assertEquals(new Credit(1, 500).toString(), read("c", "anna"));
 
         deploy("c", Release.CREDIT);
         lead("c");
@@ -414,8 +411,65 @@ class ReleaseTest {
 
     @Tag("thorough")
     @Test
-    void anOlderNodeServesNoDefaultOfARemovedFieldUnlessItDeclaresThat() {
+    void aPossiblySkippedMigrationStopsARolloutBeforeAValueNeedsIt() {
+        startWithCredit(0, "a", "b", "c");
+
+        restart("c", Release.REPLACED);
+        awaitRefusal("c", "@NotMigrated(\"credit\")");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aCanaryThatHasLoggedEventsWithoutAFieldIsRolledBack() {
+        hasSingleActor = true;
         startWithCredit(500, "a", "b", "c");
+        deploy("c", Release.DROPPED);
+        lead("c");
+        leadSingleActor("c");
+        grant("ben", 0);
+        askSingleActor(0);
+        assertEquals(new Credit(1, 0).toString(), read("a", "ben"));
+
+        deploy("c", Release.CREDIT);
+        lead("c");
+        assertEquals(new Credit(1, 7).toString(), grant("ben", 7));
+        assertEquals(new Credit(1, 7).toString(), askSingleActor(7));
+        assertCredit(500);
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void durableStatesAreServedWhileOneReleaseRemovesAField(String kind) {
+        store = kind;
+        isDurableState = true;
+        hasSingleActor = true;
+        String dropped = new Dropped(1).toString();
+        startWithCredit(500, "a", "b", "c");
+        askSingleActor(500);
+        deploy("c", Release.DROPPED);
+        lead("c");
+        leadSingleActor("c");
+        grant("anna", 0);
+        askSingleActor(0);
+
+        assertEquals(dropped, read("a", "anna"));
+
+        awaitHandoverBy("a");
+        for (String node : List.of("a", "b")) {
+            assertEquals(dropped, grant("anna", 0));
+            assertEquals(dropped, askSingleActor(0));
+            deploy(node, Release.DROPPED);
+            assertEquals(0, status(node).failedEntities().count());
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void aRollbackServesNoDefaultInADurableStateUnlessItDeclaresThat() {
+        isDurableState = true;
+        startWithCredit(500, "a", "b", "c");
+        grant("ben", 7);
         deploy("c", Release.DROPPED);
         lead("c");
         grant("ben", 0);
@@ -429,6 +483,23 @@ class ReleaseTest {
         lead("c");
         assertEquals(new Announced(1, 0).toString(), grant("ben", READ));
         assertEquals(new Announced(1, 500).toString(), grant("anna", READ));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void aReleaseThatWouldRejectAllUpdatesStopsAtItsFirstNode(String kind) {
+        store = kind;
+        isDurableState = true;
+        startWithCredit(500, "a", "b", "c");
+        snapshot("c");
+
+        restart("c", Release.PLAIN);
+        awaitRefusal("c", "give up its values with @Removed");
+
+        deploy("c", Release.CREDIT);
+        lead("c");
+        assertCredit(500);
     }
 
     @Tag("thorough")
@@ -468,11 +539,10 @@ class ReleaseTest {
         deploy("b", Release.PLAIN);
         grant("anna", 500);
         waitAtMost(TIMEOUT).until(() -> status("b").release().skipsData());
-        lead("b");
 
-        assertRejected("retry the command", () -> grant("anna", 7));
+        awaitHandoverBy("b");
 
-        waitAtMost(TIMEOUT).untilAsserted(() -> assertCredit(500));
+        assertCredit(500);
         assertEquals(new Credit(1, 7).toString(), grant("anna", 7));
     }
 
@@ -564,6 +634,34 @@ class ReleaseTest {
             requestLeadership(node);
             return status(node).group().role() == Role.LEADER;
         });
+    }
+
+    /** Makes a node the leader, and waits until it has transferred that role by itself. */
+    private void awaitHandoverBy(String node) {
+        long term = status(node).group().term();
+        waitAtMost(TIMEOUT).until(() -> {
+            if (status(node).group().term() == term) {
+                requestLeadership(node);
+            }
+            var group = status(node).group();
+            return group.term() > term + 1 && group.role() == Role.FOLLOWER;
+        });
+    }
+
+    private void leadSingleActor(String node) {
+        waitAtMost(TIMEOUT).until(() -> {
+            await(operations(node).transferLeadership("single", Optional.of(new NodeId(node)), TIMEOUT));
+            return await(operations(node).status("single", addressOf(node), TIMEOUT))
+                            .group()
+                            .role()
+                    == Role.LEADER;
+        });
+    }
+
+    private String read(String node, String id) {
+        return await(ClusterSharding.get(system(node))
+                .entityRefFor(KEY, id)
+                .<String>read(Consistency.linearizable(), replyTo -> new Grant(READ, replyTo), TIMEOUT));
     }
 
     private SnapshotOutcome.Result requestSnapshot(String node) {

@@ -48,6 +48,7 @@ import org.uitto.replicated.ReplicationException.DuplicateKey;
 import org.uitto.replicated.ReplicationException.IdempotencyKeyReused;
 import org.uitto.replicated.ReplicationException.Rejected;
 import org.uitto.replicated.ReplicationException.UnknownOutcome;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.settings.NodeConfig;
 import org.uitto.testkit.ReleasedValues;
 import org.uitto.testkit.persistence.EventSourcedBehaviorTestKit;
@@ -342,7 +343,7 @@ class RecordsTest {
 
     @Test
     @Tag("thorough")
-    void anotherReleaseMayMigrateAFieldButCannotLoseOne() {
+    void anotherReleaseMayMigrateOrRemoveAFieldButCannotLoseOne() {
         EntityTypeKey<RecordCommand<Account>> key = RecordBehavior.typeKey("Account");
         sharding.init(Entity.of(key, context -> new RecordBehavior<Account>(context) {}));
         BlockingRecords<Account> accounts = Records.of(system, key).blocking();
@@ -354,9 +355,14 @@ class RecordsTest {
         assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
         assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
 
-        refusal = assertThrows(Rejected.class, () -> updateWith(Dropped.class, account -> new Dropped(4)));
-        assertTrue(refusal.toString().contains("@Removed(\"cents\")"), refusal::toString);
-        assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
+        updateWith(Dropped.class, account -> new Dropped(account.amount() + 2));
+        assertEquals(Optional.of(new Account(4, 0)), accounts.get("a"));
+    }
+
+    @Test
+    void replicasKnowThatEachEventReplacesARecord() {
+        assertTrue(HandlerRunner.logsStates(
+                new RecordBehavior<Account>(system, RecordBehavior.typeKey("Account"), "a") {}.getClass()));
     }
 
     private <R extends KryoSerializable> void updateWith(Class<R> release, UnaryOperator<R> change) {

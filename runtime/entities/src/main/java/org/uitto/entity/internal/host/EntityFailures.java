@@ -159,7 +159,10 @@ final class EntityFailures<Command> {
             next = state == null
                     ? entities.without(slice, id, current)
                     : entities.with(
-                            slice, id, current, new EntityRecord(codec.rest(valueOf(state)), failed.sequenceNr()));
+                            slice,
+                            id,
+                            current,
+                            new EntityRecord(codec.rest(valueOf(state, true)), failed.sequenceNr()));
         } catch (KryoSerializationException e) {
             String error = "state " + className(Objects.requireNonNull(state)) + ": " + e.getMessage();
             Failure failure = report(new Failure(id, "", error), e, logs);
@@ -172,7 +175,14 @@ final class EntityFailures<Command> {
                 next = applier.apply(
                         next,
                         record,
-                        event instanceof Happened happened ? happened.withEvent(valueOf(happened.event())) : event);
+                        event instanceof Happened happened
+                                ? happened.withEvent(valueOf(
+                                        happened.event(),
+                                        cache.activate(record, id)
+                                                .instance()
+                                                .runner()
+                                                .logsStates()))
+                                : event);
             } catch (Throwable e) {
                 Failure failure = failure(event, ApplicationExceptionPolicy.contain(e), logs);
                 return next.with(
@@ -237,8 +247,10 @@ final class EntityFailures<Command> {
         }
     }
 
-    private Object valueOf(Object retained) throws KryoSerializationException {
-        return retained instanceof StoredValue stored ? stored.value(codec, versions) : retained;
+    private Object valueOf(Object retained, boolean isState) throws KryoSerializationException {
+        return retained instanceof StoredValue stored
+                ? stored.value(codec, isState ? versions.forWholeState() : versions)
+                : retained;
     }
 
     private String className(Object retained) {

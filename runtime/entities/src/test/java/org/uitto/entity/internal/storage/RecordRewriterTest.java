@@ -452,15 +452,6 @@ class RecordRewriterTest {
     @Removed("cents")
     record Listed(List<Long> history) {}
 
-    @Removed("cents")
-    record Restored(long cents, List<Long> history) {
-        Restored {
-            if (cents != 0 && !history.contains(cents)) {
-                history.add(cents);
-            }
-        }
-    }
-
     @Test
     void aMigrationInPlaceCanBeRemovedOnlyAfterThePass() throws Exception {
         Release second =
@@ -472,7 +463,7 @@ class RecordRewriterTest {
         assertTrue(early.rewriter.unreadable().count() > 0);
         assertFails(kryo(Listed.class).openingSnapshotOf(early), COUNT - 1, "Restore the field cents");
 
-        Release restored = kryo(Restored.class).openingSnapshotOf(early);
+        Release restored = kryo(Appending.class).openingSnapshotOf(early);
         restored.finish();
         kryo(Listed.class).openingSnapshotOf(restored).assertStates(id -> new Listed(List.of(id)));
     }

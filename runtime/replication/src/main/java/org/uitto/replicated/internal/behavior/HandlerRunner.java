@@ -411,6 +411,18 @@ public final class HandlerRunner<Command, Event, State> {
         return DurableStateBehavior.class.isAssignableFrom(behavior.getClass());
     }
 
+    /** Returns whether each event replaces the whole state. */
+    public boolean logsStates() {
+        return logsStates(behavior.getClass());
+    }
+
+    /** Like {@link #logsStates()}, for a class of behaviors. Records are named, because they use only the public API, in a later module. */
+    public static boolean logsStates(Class<?> type) {
+        Class<?> parent = type.getSuperclass();
+        return DurableStateBehavior.class.isAssignableFrom(type)
+                || (parent != null && parent.getName().equals("org.uitto.entity.records.RecordBehavior"));
+    }
+
     /** Sets the sequence number that the next call of a handler sees. */
     public void setSequenceNr(long sequenceNr) {
         if (storedForm != null) {

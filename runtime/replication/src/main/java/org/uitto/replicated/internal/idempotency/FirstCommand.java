@@ -166,7 +166,7 @@ record FirstCommand(
             }
         }
         try {
-            Object stored = StoredValue.ofBytes(bytes, codec).value(codec, null);
+            Object stored = StoredValue.ofBytes(bytes, codec).value(codec);
             Object received = codec.wake(codec.rest(repeat.message()));
             return new CommandDigest(codec, stored, removed, unordered, countsEmpty).content()
                             == new CommandDigest(codec, received, removed, unordered, countsEmpty).content()

@@ -1,10 +1,12 @@
 package org.uitto.replicated.internal.machine;
 
+import java.lang.reflect.Modifier;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
 
 /**
  * Describes a {@link StateMachine} to the node before its replica starts.
@@ -50,6 +52,16 @@ public record StateMachineDefinition<Command, Event, State>(
 
     public boolean hostsEntities() {
         return !addressing.equals(EntityAddressing.NONE);
+    }
+
+    /** Returns whether each event of the application is known to replace a whole state. */
+    public boolean logsStates() {
+        return HandlerRunner.logsStates(behaviorClass);
+    }
+
+    /** Also returns true for entities whose factory has yielded no example. Each of those decides for its own events. */
+    public boolean mayLogStates() {
+        return logsStates() || Modifier.isAbstract(behaviorClass.getModifiers());
     }
 
     public boolean inheritsState() {

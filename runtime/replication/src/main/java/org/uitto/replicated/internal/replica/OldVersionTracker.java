@@ -80,6 +80,7 @@ final class OldVersionTracker implements VersionObserver {
     private List<Object> searched = List.of();
 
     private boolean namesOtherRemovals;
+    private List<String> skippedMigrations = List.of();
 
     /** Whether no snapshot is started, because it would prevent the rollback of a release that cannot read all data. */
     private boolean keepsRemovedValues;
@@ -135,8 +136,7 @@ final class OldVersionTracker implements VersionObserver {
         StateStore.Versions stored = applied.storeVersions();
         boolean hasOldStates = !replacedAtIndex.isEmpty() || !stored.onDisk().isEmpty();
         boolean hasOldData = hasOldStates
-                || (classes.removals().hasAccepted() && !applied.isReplaying())
-                || (classes.facts().hasOlderData()
+                || ((classes.facts().hasOlderData() || (classes.removals().hasAccepted() && restoredIndex > 0))
                         && !applied.isReplaying()
                         && applied.codec().protocolVersion() >= ProtocolVersion.SIXTH)
                 || (!events.classNames().isEmpty() && !applied.isReplaying())
@@ -162,12 +162,21 @@ final class OldVersionTracker implements VersionObserver {
         boolean isRolledOut = rollout.isComplete();
         Set<String> ofEvents = Set.copyOf(events.classNames());
         List<Object> inputs = List.of(
-                nameCount, applied.schemas().schemas(), isRolledOut, hasUnreadable, ofEvents, snapshots.latestIndex());
+                nameCount,
+                applied.schemas().schemas(),
+                isRolledOut,
+                hasUnreadable,
+                ofEvents,
+                snapshots.latestIndex(),
+                classes.size());
         if (!snapshots.isInProgress() && !inputs.equals(searched)) {
             searched = inputs;
             namesOtherRemovals =
                     applied.updateRemovedFields(name -> isRolledOut && (hasUnreadable || ofEvents.contains(name)));
             keepsRemovedValues = hasUnreadable && applied.wouldNameRemovedFields();
+            skippedMigrations = !isRolledOut && classes.removals().isEnforced() && applied.wouldNameRemovedFields()
+                    ? applied.classes().skippedMigrations(applied.storedSchemas())
+                    : List.of();
         }
     }
 
@@ -182,6 +191,11 @@ final class OldVersionTracker implements VersionObserver {
             snapshots.takeSoon();
         }
         wasRewriting = isRewriting;
+    }
+
+    /** Describes the removals in a rollout that may hide a skipped migration. The older members can still store values that these would refuse. */
+    List<String> skippedMigrations() {
+        return skippedMigrations;
     }
 
     /** Returns the stashed commands and messages that the latest check could not read. */

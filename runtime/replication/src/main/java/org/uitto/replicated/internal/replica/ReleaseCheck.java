@@ -49,9 +49,25 @@ final class ReleaseCheck {
                 .plus(causeOfHalt);
     }
 
-    /** Also counts the unique constraints that the release cannot enforce. */
+    /** Also counts the other reasons for which this release would reject commands. */
     UnreadableValues unserved() {
-        return unreadable().plus(replica.applied.constraints().unenforceable());
+        return unreadable().plus(restrictions());
+    }
+
+    private UnreadableValues restrictions() {
+        List<String> migrations = replica.versions.skippedMigrations();
+        UnreadableValues all =
+                replica.applied.constraints().unenforceable().plus(new UnreadableValues(migrations.size(), migrations));
+        return replica.definition.logsStates() && skipsData() && !servesNothing()
+                ? all.plus("The release lacks "
+                        + (replica.applied.skipped().isEmpty() ? "a stored field" : replica.applied.skipped())
+                        + ", so it rejects updates. Restore the field, or give up its values with @Removed.")
+                : all;
+    }
+
+    private boolean skipsData() {
+        return replica.applied.storeVersions().hasUnknownData()
+                || !replica.applied.skipped().isEmpty();
     }
 
     private boolean isChecking() {
@@ -76,6 +92,7 @@ final class ReleaseCheck {
                 && (replica.failure != null || !replica.applied.isReplaying())
                 && (servesNothing() || unreadable().count() > 0)) {
             hasLogged = true;
+            replica.handover.startRound();
             List<String> all = incompatibilities();
             if (!all.isEmpty()) {
                 replica.actor
@@ -111,11 +128,9 @@ final class ReleaseCheck {
         return new ReleaseStatus(
                 isChecking(),
                 unserved().count(),
-                replica.applied.storeVersions().hasUnknownData()
-                        || !replica.applied.skipped().isEmpty(),
-                Stream.concat(
-                                incompatibilities().stream(),
-                                replica.applied.constraints().unenforceable().errors().stream())
+                skipsData(),
+                Stream.concat(incompatibilities().stream(), restrictions().errors().stream())
+                        .distinct()
                         .toList());
     }
 }

@@ -71,7 +71,7 @@ final class ReplicaContext<Command, Event, State> {
     final WaitingReads<Command, Event, State> reads;
     final StatusReporter<Event, State> statuses;
     final OldVersionTracker versions;
-    final ConstraintHandover handover = new ConstraintHandover(this);
+    final ReleaseHandover handover = new ReleaseHandover(this);
     final RolloutTracker rollout = new RolloutTracker(this);
     final ReleaseCheck release = new ReleaseCheck(this);
     final NoticeQueue<State> notices = new NoticeQueue<>(this);
@@ -135,6 +135,9 @@ final class ReplicaContext<Command, Event, State> {
         this.codec = new ValueCodec(system, setup.version()::get);
         this.applied = new CommittedState<>(machine, definition.addressing(), codec, this::logOmission);
         applied.checkRoomWith(memory::requireRoom);
+        if (definition.mayLogStates()) {
+            applied.expectWholeStates();
+        }
         this.timers =
                 new RunningTimers<>(state -> machine.timers(state).next(), scheduler, setup.clock(), actor.getLog());
         this.signals = new SignalDispatcher<>(machine, timers, applied, actor.getLog());
@@ -188,7 +191,8 @@ final class ReplicaContext<Command, Event, State> {
                 overloaded,
                 this::execute,
                 command ->
-                        repair.dispute().filter(reason -> !machine.isAllowedInDispute(applied.state(), command, true)));
+                        repair.dispute().filter(reason -> !machine.isAllowedInDispute(applied.state(), command, true)),
+                () -> leader.other().isPresent() && release.unreadable().count() > 0);
         ActorRef<ReplicaInput> replica = actor.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> replica.tell(new ChunkingEnabled()));
         memory.start();

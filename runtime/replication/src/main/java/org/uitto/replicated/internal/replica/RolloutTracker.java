@@ -123,8 +123,8 @@ final class RolloutTracker {
     }
 
     void onReport(ReleaseReport report) {
-        replica.handover.onReport(report.from().node(), report.unreadableCount());
         withRelease(own -> {
+            replica.handover.onReport(report.from().node(), report.unreadableCount(), report.release() != own);
             if (report.wantsReply()) {
                 send(report.from().contact(), own, false);
             }

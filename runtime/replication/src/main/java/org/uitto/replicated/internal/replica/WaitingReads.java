@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -63,6 +64,7 @@ final class WaitingReads<Command, Event, State> {
     private final EventAndReplySizeLimits limits;
     private final LongSupplier clock;
     private final Function<Object, Optional<String>> dispute;
+    private final BooleanSupplier redirectsFailures;
     private final ReplyBatcher replies;
     private final Executor replica;
     private final PriorityQueue<Waiting> waiting =
@@ -79,6 +81,7 @@ final class WaitingReads<Command, Event, State> {
      * @param overloaded runs for each read that is rejected as overload
      * @param replica runs a task on the replica's thread
      * @param dispute why a command must not read the state, if there is a reason
+     * @param redirectsFailures whether a read that fails here goes to the leader, whose release may be able to serve it
      */
     WaitingReads(
             CommittedState<Event, State> applied,
@@ -89,7 +92,9 @@ final class WaitingReads<Command, Event, State> {
             LongSupplier clock,
             Runnable overloaded,
             Executor replica,
-            Function<Object, Optional<String>> dispute) {
+            Function<Object, Optional<String>> dispute,
+            BooleanSupplier redirectsFailures) {
+        this.redirectsFailures = redirectsFailures;
         this.applied = applied;
         this.commandHandler = commandHandler;
         this.codec = codec;
@@ -264,7 +269,11 @@ final class WaitingReads<Command, Event, State> {
         } catch (SlicesMovedException e) {
             return e.rejection().toResult(number, batch.attempt());
         } catch (Throwable e) {
-            return rejected(batch, number, "The read failed: " + ApplicationExceptionPolicy.describe(e));
+            return new Failed(
+                    number,
+                    batch.attempt(),
+                    redirectsFailures.getAsBoolean() ? Failure.NOT_LEADER : Failure.REJECTED,
+                    "The read failed: " + ApplicationExceptionPolicy.describe(e));
         }
     }
 

@@ -109,6 +109,11 @@ public final class CommittedState<Event, State> {
         noOpObserver = observer;
     }
 
+    /** Reads each event as one that replaces a whole state. */
+    public void expectWholeStates() {
+        reader.expectWholeStates();
+    }
+
     public void observeVersions(VersionObserver observer) {
         reader.versions = observer;
     }

@@ -86,6 +86,15 @@ public final class GroupClasses {
         return all;
     }
 
+    /** Describes the migrations of these classes that may have been skipped, whether or not a stored value needs them. */
+    public List<String> skippedMigrations(Collection<ClassSchema> schemas) {
+        return Stream.concat(
+                        kryo.versions().removals().skippedMigrations(schemas).stream(),
+                        with(List.of()).stream().flatMap(each -> kryo.bindings().skippedMigrations(each.type).stream()))
+                .distinct()
+                .toList();
+    }
+
     /** Returns this release's version of a recorded class. */
     Optional<Class<?>> find(int id, String name) {
         try {

@@ -53,7 +53,7 @@ final class LogEventReader<Event, State> {
     private final EntityAddressing entities;
     private final Consumer<Omission> omissionListener;
     private final Input entry = new Input();
-    private final VersionListener<Omission> eventListener = listener(this::onOtherEventVersion, this::comparesEvent);
+    private VersionListener<Omission> eventListener = listener(this::onOtherEventVersion, this::comparesEvent);
     private long eventIndex;
     private long eventTerm;
     private long eventsToCompare;
@@ -72,6 +72,10 @@ final class LogEventReader<Event, State> {
         this.entities = entities;
         this.codec = codec;
         this.omissionListener = omissionListener;
+    }
+
+    void expectWholeStates() {
+        eventListener = eventListener.forWholeState();
     }
 
     /** Starts to read the entry of a command, and returns its header. */

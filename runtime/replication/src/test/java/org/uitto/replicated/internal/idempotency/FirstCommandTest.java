@@ -62,7 +62,6 @@ class FirstCommandTest {
 
         record Order(List<Line> lines, long cents, Speed speed, ActorRef<String> replyTo) {}
 
-        @Removed("fee")
         record Pay(long cents, long fee) {}
 
         record Refund(long cents, long fee) {}

@@ -106,6 +106,12 @@ class ProgramSimulationTest {
         assertTrue(runReleases(1088, 1088).containsAll(Set.of("RELEASE: FILL_FIELD", "PROGRAM: JACKSON")));
     }
 
+    @Tag("thorough")
+    @Test
+    void aRefusedCanaryFailsNoRead() {
+        assertTrue(runReleases(1099, 1099).contains("RELEASE: SKIPPED MIGRATION"));
+    }
+
     @Tag("long")
     @Test
     void aSearchDeploysEveryKindOfRelease() {

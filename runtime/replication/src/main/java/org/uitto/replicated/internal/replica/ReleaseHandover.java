@@ -9,8 +9,8 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput;
 
-/** Transfers the leadership from a release that cannot enforce the group's unique constraints to one that can. Not thread-safe. */
-final class ConstraintHandover {
+/** Transfers the leadership from a release that cannot serve all data, or enforce all unique constraints, to one that can. Not thread-safe. */
+final class ReleaseHandover {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final ReplicaContext<?, ?, ?> replica;
@@ -18,7 +18,7 @@ final class ConstraintHandover {
     private boolean isRoundDue;
     private boolean isScheduled;
 
-    ConstraintHandover(ReplicaContext<?, ?, ?> replica) {
+    ReleaseHandover(ReplicaContext<?, ?, ?> replica) {
         this.replica = replica;
     }
 
@@ -26,7 +26,7 @@ final class ConstraintHandover {
     void startRound() {
         candidates = Set.of();
         isRoundDue = replica.setup.version().isAtLeast(ProtocolVersion.SIXTH)
-                && replica.applied.constraints().unenforceable().count() > 0;
+                && replica.release.unserved().count() > 0;
         if (isRoundDue) {
             replica.requestRaftStatus();
         }
@@ -49,8 +49,11 @@ final class ConstraintHandover {
         }
     }
 
-    void onReport(NodeId peer, long unservedCount) {
+    /** A peer with the same release may only have fewer failures because it has not found them yet. */
+    void onReport(NodeId peer, long unservedCount, boolean hasOtherRelease) {
         if (candidates.contains(peer)
+                && (hasOtherRelease
+                        || replica.applied.constraints().unenforceable().count() > 0)
                 && unservedCount < replica.release.unserved().count()) {
             candidates = Set.of();
             replica.raft.tell(new RaftInput.TransferLeadership(Optional.of(peer)));

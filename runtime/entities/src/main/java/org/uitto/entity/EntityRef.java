@@ -41,7 +41,7 @@ public final class EntityRef<Command>
     private final transient ActorSystem<?> system;
 
     /** Looked up on first use, because a node that only forwards or stores this reference needs no proxy. */
-    private transient volatile @Nullable ActorRef<EntityCommand<Command>> host;
+    private transient volatile @Nullable EntityTypeRouter router;
 
     EntityRef(ActorSystem<?> system, EntityTypeKey<Command> typeKey, String entityId) {
         ShardingEnvelope.checkId(entityId);
@@ -62,12 +62,12 @@ public final class EntityRef<Command>
     }
 
     private ActorRef<EntityCommand<Command>> host() {
-        ActorRef<EntityCommand<Command>> known = host;
+        EntityTypeRouter known = router;
         if (known == null) {
-            known = groups().host();
-            host = known;
+            known = groups();
+            router = known;
         }
-        return known;
+        return known.host(); // A later init may add a gate.
     }
 
     /** The Scala name of {@link #getEntityId}. */

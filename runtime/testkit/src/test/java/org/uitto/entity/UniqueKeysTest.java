@@ -355,6 +355,73 @@ class UniqueKeysTest {
         cluster.settle();
         assertDuplicate(send("new", "RARE"));
         assertEquals(List.of(), conflicts());
+
+        cluster.world().node(updated).kill();
+        declare(lastLine(1, line -> line.toLowerCase(Locale.ROOT))); // A setting, with no follower that has checked it.
+        cluster.nodes().stream().filter(node -> !node.equals(updated)).forEach(cluster::restart);
+        assertDuplicate(send("new", "rare"));
+    }
+
+    private void restartUntilReady(NodeId node) {
+        cluster.restart(node);
+        cluster.world().runFor(Duration.ofMillis(100));
+        var operations = cluster.processOf(node).orElseThrow().raft().operations();
+        for (int left = 10_000; !cluster.join(operations.readiness(TIMEOUT)).isReady(); left--) {
+            assertTrue(left > 0, "The node does not become ready");
+            cluster.world().runFor(Duration.ofMillis(10));
+        }
+    }
+
+    /** Elects a node, and ends the time for which commands would wait for its pass. */
+    private void electWithoutWaiting(NodeId node) {
+        elect(node);
+        write("without a key", "");
+        cluster.world().node(node).clock().jump(Duration.ofSeconds(3).toNanos());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRolloutOfALargeTypeRefusesNoFreeKeyAndNoticesAChangedSetting(boolean isOnDisk) {
+        start(isOnDisk, LAST);
+        create(10_100, i -> "x" + i);
+        cluster.snapshot();
+        NodeId old = cluster.leader();
+        NodeId updated = cluster.follower();
+        cluster.release("second", List.of(updated));
+        restartUntilReady(updated);
+
+        for (NodeId leader : List.of(updated, old)) {
+            write("id-1", "before " + leader);
+            electWithoutWaiting(leader);
+            assertEquals(1, write("new " + leader, "free " + leader));
+            assertDuplicate(send("other", "before " + leader));
+        }
+
+        NodeId third = cluster.nodes().stream()
+                .filter(node -> !node.equals(old) && !node.equals(updated))
+                .findFirst()
+                .orElseThrow();
+        declare(lastLine(1, line -> line.toLowerCase(Locale.ROOT))); // In the release of the leader.
+        restartUntilReady(third);
+        write(cluster.list(1_000).get(10_099), "RARE"); // After the follower's scan.
+        electWithoutWaiting(third);
+        assertFails(UniqueUnavailable.class, "Retry later", send("other", "rare"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowerNoticesKeysThatAnotherLeaderHasCorrected(boolean isOnDisk) {
+        start(isOnDisk, LAST);
+        create(300, i -> "X" + i);
+        NodeId old = cluster.leader();
+        NodeId other = cluster.follower();
+        restartWith(other, lastLine(1, line -> line.toLowerCase(Locale.ROOT)));
+
+        for (NodeId leader : List.of(other, old, other, old)) {
+            elect(leader);
+            assertDuplicate(send("new", "X7"));
+            cluster.settle();
+        }
     }
 
     @ParameterizedTest

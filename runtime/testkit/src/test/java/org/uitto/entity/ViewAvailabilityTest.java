@@ -116,6 +116,22 @@ class ViewAvailabilityTest {
         assertEquals(List.of(Set.of("anna", "bert"), Set.of("anna", "bert")), skipped);
     }
 
+    @Test
+    void aQuerySkipsFailedEntitiesAlthoughTwoContactPointsAreGone() {
+        start(false);
+        cluster.write(IDS, "word");
+        cluster.write(List.of("anna"), "");
+        deploy(initials);
+        List<NodeId> contacts = new ArrayList<>(cluster.nodes());
+        contacts.addAll(List.of(new NodeId("gone1"), new NodeId("gone2")));
+        cluster.restart(CLIENT, contacts);
+
+        assertEquals(
+                2,
+                cluster.join(
+                        cluster.client().query(initials).skipFailed(ids -> {}).count(TIMEOUT)));
+    }
+
     @ParameterizedTest
     @CsvSource({"5, 100, needs protocol version 6", "6, 1100, More than 1000 entities"})
     void skippingNeedsTheUpgradeAndHasALimit(int version, int failedCount, String reason) {

@@ -105,9 +105,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
         ViewFunctions views = new ViewFunctions(definition.views, codec, definition::passiveBehavior);
         active.useViews(views);
-        this.unique = new UniqueKeys(key, definition.constraints, context, active::compute);
         this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active), views);
         active.setPassivatesEarly(!store.usesDisk());
+        this.unique = new UniqueKeys(key, definition.constraints, context, active::compute, store);
         this.events =
                 new EntityEventHandler<>(key, codec, active, store.versions().differences());
         if (context.storage() != null) {
@@ -133,6 +133,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     @Override
     public EntityTable emptyState() {
+        unique.onStateDiscarded();
         return store.emptyState(definition.emptyState());
     }
 
@@ -214,7 +215,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     Decision<EntityEvent, EntityTable> onGetEnforcement(
             EntityTable entities, UniqueCommand.GetEnforcement<Command> query) {
-        unique.onCommitted(entities); // The protocol version may have advanced since the last entry.
+        unique.indexIfDue(entities); // The protocol version may have advanced since the last entry.
         return unique.requests().onGetEnforcement(entities, query);
     }
 
@@ -344,6 +345,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         active.setDefersRows(eventCount > REPLAY_EVENTS && !entities.isOnDisk());
         try {
             for (EntityEvent event : logged) {
+                unique.onApplied(event);
                 after = events.apply(after, event);
             }
         } finally {
@@ -355,6 +357,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public EntityTable restore(Object snapshot) {
         EntityTable entities = (EntityTable) snapshot;
+        unique.onStateDiscarded();
         // The disk store has tried to recover its failed entities.
         return store.withViews(
                 entities.isOnDisk() ? entities : events.failures().restored(entities));
@@ -382,6 +385,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             mailboxes = (Mailboxes<EntityCommand<Command>>) elected.mailboxes();
         } else if (notice instanceof ReplicaNotice.Stopped) {
             onStopped(entities);
+            unique.onStateDiscarded();
             active.close();
             store.close();
         } else if (notice instanceof ReplicaNotice.Rejected rejected

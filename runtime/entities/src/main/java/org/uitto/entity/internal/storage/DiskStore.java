@@ -269,8 +269,9 @@ final class DiskStore implements StoredRows.Source {
     }
 
     private void releaseWaiting() {
-        waitingForWrite.forEach(Runnable::run);
+        List<Runnable> released = List.copyOf(waitingForWrite);
         waitingForWrite.clear();
+        released.forEach(Runnable::run); // One may have to wait again.
     }
 
     void close() {

@@ -26,8 +26,19 @@ record RowSource(
         ViewRows recent,
         boolean hasOnlyRecent,
         @Nullable StoreView stored,
-        @Nullable StoredEntityCodec codec) {
+        @Nullable StoredEntityCodec codec,
+        @Nullable SeekCache seeks) {
     private static final byte[] NO_VALUE = {};
+
+    RowSource(
+            EntityTypeKey<?> key,
+            SliceRange slices,
+            ViewRows recent,
+            boolean hasOnlyRecent,
+            @Nullable StoreView stored,
+            @Nullable StoredEntityCodec codec) {
+        this(key, slices, recent, hasOnlyRecent, stored, codec, null);
+    }
 
     /**
      * A row that was examined.
@@ -44,7 +55,9 @@ record RowSource(
         if (stored != null && Arrays.compareUnsigned(from, until) < 0) {
             BiPredicate<byte[], byte[]> each =
                     (rowKey, value) -> merge.visitRecentUpTo(rowKey) && merge.visit(ofStore(rowKey, value));
-            if (!needsValues) {
+            if (!needsValues && seeks != null) {
+                seeks.scanKeys(stored, from, until, isDescending, rowKey -> each.test(rowKey, NO_VALUE));
+            } else if (!needsValues) {
                 stored.scanKeys(from, until, isDescending, rowKey -> each.test(rowKey, NO_VALUE));
             } else if (isDescending) {
                 stored.scanDescending(from, until, each);
@@ -55,12 +68,18 @@ record RowSource(
         merge.visitRecentUpTo(isDescending ? from : until);
     }
 
+    RowSource withSeekCache(ViewState view) {
+        return stored == null
+                ? this
+                : new RowSource(key, slices, recent, hasOnlyRecent, stored, codec, SeekCache.of(view, stored));
+    }
+
     /** Runs a query that makes many short visits, one after another. */
     <T> T withSharedIterator(Function<RowSource, T> query) {
         return stored == null
                 ? query.apply(this)
                 : stored.withSharedIterator(
-                        shared -> query.apply(new RowSource(key, slices, recent, hasOnlyRecent, shared, codec)));
+                        shared -> query.apply(new RowSource(key, slices, recent, hasOnlyRecent, shared, codec, seeks)));
     }
 
     private Found ofStore(byte[] rowKey, byte[] value) {

@@ -260,6 +260,7 @@ final class StoredView {
     /** Called when the store has applied the batch of a {@link #write}. */
     void onWritten() {
         state.counts = nextCounts == null ? null : store.copy.read(nextCounts::validFor);
+        state.seeks = null;
         nextCounts = null;
     }
 

@@ -125,6 +125,7 @@ final class StoredViews {
     /** Makes the next checkpoint purge all rows, because an erased entity's former keys are unknown. */
     void purgeAtCheckpoint() {
         maintained.forEach(view -> view.state.counts = null); // They hold keys.
+        maintained.forEach(view -> view.state.seeks = null);
         if (!maintained.isEmpty()) {
             store.copy.purgeAtCheckpoint(ALL_KEYS);
         }

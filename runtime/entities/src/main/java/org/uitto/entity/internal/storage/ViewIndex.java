@@ -301,9 +301,9 @@ public final class ViewIndex {
         // A simulated store has small limits, and so has several segments with few rows.
         int segmentRows = store == null ? 0 : Math.min(StoredRowCounts.MAX_SEGMENT_ROWS, store.maxTimerCount());
         Function<RowSource, ViewReply> scan = from -> new ViewScan(from, view, request, segmentRows).run(noValue);
-        boolean seeksOften =
-                !request.prefixes().isEmpty() || request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT;
-        return (seeksOften ? source.withSharedIterator(scan) : scan.apply(source))
+        boolean isDistinct = request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT;
+        RowSource cached = isDistinct ? source.withSeekCache(view) : source;
+        return (isDistinct || !request.prefixes().isEmpty() ? cached.withSharedIterator(scan) : scan.apply(source))
                 .withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
     }
 

@@ -43,6 +43,9 @@ final class ViewState {
     /** Null until a query counts or skips many rows of the disk store. */
     volatile @Nullable StoredRowCounts counts;
 
+    /** Null until a query reads distinct values from the disk store, and after each write. */
+    volatile @Nullable SeekCache seeks;
+
     /** Whether this process, or the one that took its snapshot, has built the view. */
     volatile boolean wasBuilt;
 

@@ -14,6 +14,7 @@ import org.uitto.entity.Unique;
  * @param nextSlice the entities before this slice are indexed or, after the removal, have no rows any more
  * @param removableUntilMillis until this time, a leader that does not declare the constraint removes it
  * @param release the release whose function has computed or confirmed all rows, or {@link #NO_RELEASE}
+ * @param revision the number of keys that were changed without an event of their entity
  * @param conflictCounts the number of listed entities for each {@link IndexedKey.Kind}
  */
 record Constraint(
@@ -23,12 +24,13 @@ record Constraint(
         int nextSlice,
         long removableUntilMillis,
         long release,
+        long revision,
         List<Integer> conflictCounts) {
     static final long NO_RELEASE = 0;
 
     static Constraint inactive(Unique<?> declared) {
         return new Constraint(
-                declared.name(), declared.version(), false, EntityTypeKey.SLICES, 0, NO_RELEASE, List.of(0, 0, 0));
+                declared.name(), declared.version(), false, EntityTypeKey.SLICES, 0, NO_RELEASE, 0, List.of(0, 0, 0));
     }
 
     boolean is(String otherName, int otherVersion) {
@@ -52,21 +54,27 @@ record Constraint(
     }
 
     Constraint withProgress(boolean active, int slice) {
-        return new Constraint(name, version, active, slice, removableUntilMillis, release, conflictCounts);
+        return new Constraint(name, version, active, slice, removableUntilMillis, release, revision, conflictCounts);
     }
 
     Constraint removableUntil(long millis) {
-        return new Constraint(name, version, isActive, nextSlice, millis, release, conflictCounts);
+        return new Constraint(name, version, isActive, nextSlice, millis, release, revision, conflictCounts);
     }
 
     Constraint withRelease(long id) {
-        return new Constraint(name, version, isActive, nextSlice, removableUntilMillis, id, conflictCounts);
+        return new Constraint(name, version, isActive, nextSlice, removableUntilMillis, id, revision, conflictCounts);
+    }
+
+    Constraint revised() {
+        return new Constraint(
+                name, version, isActive, nextSlice, removableUntilMillis, release, revision + 1, conflictCounts);
     }
 
     Constraint plus(IndexedKey.Kind kind, int count) {
         List<Integer> counts = new ArrayList<>(conflictCounts);
         counts.set(kind.number, count(kind) + count);
-        return new Constraint(name, version, isActive, nextSlice, removableUntilMillis, release, List.copyOf(counts));
+        return new Constraint(
+                name, version, isActive, nextSlice, removableUntilMillis, release, revision, List.copyOf(counts));
     }
 
     /** Layout: the components of each constraint in their order, with varints except for the release. */
@@ -79,6 +87,7 @@ record Constraint(
             output.writeVarInt(each.nextSlice, true);
             output.writeVarLong(each.removableUntilMillis, true);
             output.writeLong(each.release);
+            output.writeVarLong(each.revision, true);
             each.conflictCounts.forEach(count -> output.writeVarInt(count, true));
         }
         return output.toBytes();
@@ -95,6 +104,7 @@ record Constraint(
                     input.readVarInt(true),
                     input.readVarLong(true),
                     input.readLong(),
+                    input.readVarLong(true),
                     List.of(input.readVarInt(true), input.readVarInt(true), input.readVarInt(true))));
         }
         return List.copyOf(all);

@@ -31,8 +31,12 @@ final class Declarations {
         this.type = type;
         this.all = all;
         this.context = context;
-        this.release =
-                all.isEmpty() || context.storage() == null ? Constraint.NO_RELEASE : ReleaseId.of(context.system());
+        this.release = isChecked() ? ReleaseId.of(context.system()) : Constraint.NO_RELEASE;
+    }
+
+    /** Returns whether there are functions, and a replica whose index they can be compared with. */
+    boolean isChecked() {
+        return !all.isEmpty() && context.storage() != null;
     }
 
     List<Constraint> storedIn(EntityTable table) {
@@ -67,9 +71,13 @@ final class Declarations {
         return stored.isActive() && find(stored.name(), stored.version()) == null;
     }
 
+    boolean enforces(Constraint stored) {
+        return stored.isActive() && !lacks(stored);
+    }
+
     /** Returns whether the rows of a declared constraint may be those of another release's function. */
     boolean isUnconfirmed(Constraint stored) {
-        return stored.release() != release && stored.isActive() && !lacks(stored);
+        return stored.release() != release && enforces(stored);
     }
 
     /** Returns the position of a constraint, or -1. */
@@ -160,7 +168,7 @@ final class Declarations {
     String gapForWrite(EntityTable table, @Nullable Constraint stored) {
         String gap = gap(table, stored);
         return gap == null && stored != null && isUnconfirmed(stored)
-                ? "is being compared with the function of a new release. Retry later"
+                ? "is being checked after a restart or a new release. Retry later"
                 : gap;
     }
 

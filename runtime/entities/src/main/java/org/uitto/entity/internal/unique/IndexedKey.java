@@ -3,6 +3,7 @@ package org.uitto.entity.internal.unique;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.Key;
 
 /** The key of an entity in one constraint, or the reason why it is unknown. Null stands for no key. */
@@ -31,6 +32,10 @@ record IndexedKey(Kind kind, Key key) {
 
     static IndexedKey of(Key key) {
         return new IndexedKey(Kind.KEY, key);
+    }
+
+    static boolean isUnknown(@Nullable IndexedKey key) {
+        return key != null && key.kind != Kind.KEY;
     }
 
     /** Layout: the kind (1 byte), the length of the key (varint), and its bytes. */

@@ -40,7 +40,7 @@ final class Indexer {
     /** Up to this many entities are indexed so quickly that commands wait, and none is rejected. */
     private static final int MAX_AWAITED_ENTITIES = 10_000;
 
-    /** For this time after the election of a new release, a command that takes a key waits for the pass. Later ones are rejected. */
+    /** For this time after an election with an unconfirmed index, a command that takes a key waits for the pass. Later ones are rejected. */
     private static final long MAX_WAIT_MILLIS = 3_000;
 
     private static final int MAX_WARNINGS = 5;
@@ -60,6 +60,11 @@ final class Indexer {
     /** The entities whose next command takes a key. */
     private final Set<String> claimants = new HashSet<>();
 
+    private boolean awaitsCheck;
+
+    /** The result of the {@link IndexCheck}, as the release that the constraints must get; null once they have it. */
+    private @Nullable Long checkedRelease;
+
     private final long electedMillis;
     private boolean isRunning;
     private boolean coversAll;
@@ -75,11 +80,19 @@ final class Indexer {
         this.states = states;
         this.mailboxes = mailboxes;
         this.isVerified = isVerified;
+        this.awaitsCheck = declarations.isChecked();
         this.electedMillis = declarations.context.clock().getAsLong();
     }
 
+    void onChecked(boolean areKeysEqual) {
+        awaitsCheck = false;
+        checkedRelease = areKeysEqual ? declarations.release : Constraint.NO_RELEASE;
+        isRunning = true;
+        mailboxes.execute(() -> submit(List.of(), this::start));
+    }
+
     void startIfDue(EntityTable table) {
-        if (!isRunning && isDue(table)) {
+        if (!awaitsCheck && !isRunning && isDue(table)) {
             isRunning = true;
             submit(List.of(), this::start);
         }
@@ -97,8 +110,17 @@ final class Indexer {
                 || (constraint.isActive() && (!isVerified || mayRead));
     }
 
+    private List<Constraint> plan(EntityTable table) {
+        List<Constraint> planned = declarations.plan(table);
+        if (checkedRelease != null) {
+            long release = checkedRelease;
+            planned.replaceAll(each -> declarations.enforces(each) ? each.withRelease(release) : each);
+        }
+        return planned;
+    }
+
     private boolean isPlanPending(EntityTable table) {
-        return !declarations.plan(table).equals(declarations.storedIn(table));
+        return !plan(table).equals(declarations.storedIn(table));
     }
 
     /** Makes the refused command wait instead, if the index only has to be confirmed. */
@@ -128,7 +150,7 @@ final class Indexer {
 
     /** A stashed command was accepted earlier, and a rejection would drop it. No task runs during a dispute. */
     private boolean mustWait(EntityTable table, String id, boolean isFromStash) {
-        boolean waits = isPlanPending(table);
+        boolean waits = awaitsCheck || isPlanPending(table);
         for (Constraint each : declarations.storedIn(table)) {
             waits |= declarations.lacks(each)
                     ? isFromStash
@@ -150,13 +172,17 @@ final class Indexer {
     private Decision<EntityEvent, EntityTable> start(EntityTable table) {
         releaseHeld();
         IndexUpdate update = new IndexUpdate(table.rows(), declarations.storedIn(table));
+        if (update.constraints.stream().noneMatch(declarations::enforces)) {
+            checkedRelease = null;
+        }
         if (isPlanPending(table)) {
             isVerified |= table.count() == 0 && update.constraints.isEmpty();
             update.constraints.clear();
-            update.constraints.addAll(declarations.plan(table));
+            update.constraints.addAll(plan(table));
             logChange(table, update);
             return commit(table, update, () -> submit(List.of(), this::start)).withGrowth(() -> -1);
         }
+        checkedRelease = null;
         isRunning = isDue(table);
         if (isRunning) {
             boolean verifies = update.constraints.stream()
@@ -293,7 +319,7 @@ final class Indexer {
             }
             IndexedKey old = stored[number];
             IndexedKey key = declared == null ? old : functions.keyIn(declared);
-            boolean isUnknown = key != null && key.kind() != IndexedKey.Kind.KEY;
+            boolean isUnknown = IndexedKey.isUnknown(key);
             boolean wasKnown = old == null ? constraint.isFinished() : old.kind() == IndexedKey.Kind.KEY;
             keys[number] = isUnknown && wasKnown ? old : key; // An entity that has failed keeps its key.
             if (isUnknown && declared != null) {
@@ -306,6 +332,11 @@ final class Indexer {
                                 + " has changed without a command, and is corrected. Raise the version whenever a release changes keys");
             }
         }
+        for (int number = 0; number < keys.length; number++) {
+            if (!Objects.equals(stored[number], keys[number])) {
+                update.constraints.set(number, update.constraints.get(number).revised());
+            }
+        }
         update.replace(id, stored, keys);
     }
 
@@ -313,7 +344,7 @@ final class Indexer {
         return table.find(declarations.type.sliceOf(id), id);
     }
 
-    private static List<?> readsOf(List<String> ids) {
+    static List<?> readsOf(List<String> ids) {
         return Stream.concat(ids.stream(), ids.stream().map(UniqueRows::keysOf)).toList();
     }
 

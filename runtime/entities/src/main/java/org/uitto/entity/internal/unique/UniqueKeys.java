@@ -10,6 +10,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Split;
 import org.uitto.entity.Unique;
 import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.internal.effect.Decision;
@@ -18,7 +19,7 @@ import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.Rejection;
 
-/** Enforces the unique constraints of one replica; see {@code docs/internals/mechanisms/unique-keys.md}. Followers only apply its rows. Not thread-safe. */
+/** Enforces the unique constraints of one replica; see {@code docs/internals/mechanisms/unique-keys.md}. Not thread-safe. */
 public final class UniqueKeys {
     /** The access to the states of entities. */
     public interface States {
@@ -30,6 +31,7 @@ public final class UniqueKeys {
     private final Declarations declarations;
     private final States states;
     private final UniqueRequests requests;
+    private final IndexCheck check;
 
     /** Null unless this node leads. */
     private @Nullable Indexer indexer;
@@ -37,10 +39,16 @@ public final class UniqueKeys {
     /** Whether this replica has compared all rows with its functions in an earlier term. */
     private boolean isVerified;
 
-    public UniqueKeys(EntityTypeKey<?> type, List<Unique<?>> declared, StateMachineContext context, States states) {
+    public UniqueKeys(
+            EntityTypeKey<?> type,
+            List<Unique<?>> declared,
+            StateMachineContext context,
+            States states,
+            EntityStore store) {
         this.declarations = new Declarations(type, declared, context);
         this.states = states;
-        this.requests = new UniqueRequests(declarations);
+        this.check = new IndexCheck(declarations, states, store);
+        this.requests = new UniqueRequests(declarations, check);
     }
 
     public UniqueRequests requests() {
@@ -171,9 +179,29 @@ public final class UniqueKeys {
         isVerified |= indexer != null && indexer.isVerified;
         indexer =
                 mailboxes == null ? null : new Indexer(declarations, states, (Mailboxes<Object>) mailboxes, isVerified);
+        if (indexer == null) {
+            check.onLeadershipLost();
+        } else {
+            check.onElected(indexer::onChecked);
+        }
+    }
+
+    /** Takes an event from the log. */
+    public void onApplied(EntityEvent event) {
+        check.onApplied(event);
+    }
+
+    /** Must be called when the committed state is replaced or released. */
+    public void onStateDiscarded() {
+        check.reset();
     }
 
     public void onCommitted(EntityTable table) {
+        check.onCommitted(table);
+        indexIfDue(table);
+    }
+
+    public void indexIfDue(EntityTable table) {
         if (indexer != null && !declarations.isUnused(table)) {
             indexer.startIfDue(table);
         }

@@ -40,8 +40,10 @@ public final class UniqueRequests {
     private static final int MAX_PAGE_BYTES = 24 << 10;
 
     private final Declarations declarations;
+    private final IndexCheck check;
 
-    UniqueRequests(Declarations declarations) {
+    UniqueRequests(Declarations declarations, IndexCheck check) {
+        this.check = check;
         this.declarations = declarations;
     }
 
@@ -214,7 +216,7 @@ public final class UniqueRequests {
             statuses.add(status);
             unenforceable = ofRelease == null ? unenforceable : unenforceable.plus(status.text());
         }
-        return new StateMachine.Constraints(statuses, unenforceable);
+        return new StateMachine.Constraints(statuses, unenforceable, check.isScanning());
     }
 
     private static Optional<String> conflictsOf(Constraint constraint) {

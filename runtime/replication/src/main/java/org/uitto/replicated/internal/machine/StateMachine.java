@@ -91,9 +91,10 @@ public interface StateMachine<Command, Event, State> {
      * The unique constraints of a group of entities.
      *
      * @param unenforceable those because of which this node's release would reject commands as the leader
+     * @param isChecking whether this follower is still comparing the index with its functions
      */
-    record Constraints(List<ViewStatus> statuses, UnreadableValues unenforceable) {
-        public static final Constraints NONE = new Constraints(List.of(), UnreadableValues.NONE);
+    record Constraints(List<ViewStatus> statuses, UnreadableValues unenforceable, boolean isChecking) {
+        public static final Constraints NONE = new Constraints(List.of(), UnreadableValues.NONE, false);
     }
 
     /** The checksum of one state. Any thread may compute it, which takes as long as serializing the state. */

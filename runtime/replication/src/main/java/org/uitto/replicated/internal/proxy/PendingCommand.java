@@ -116,11 +116,12 @@ public final class PendingCommand {
         return term;
     }
 
-    void resetBackoff() {
-        sendCount = 0;
+    /** Makes the next timeout that of the attempt with this number. */
+    void resetBackoff(int attemptCount) {
+        sendCount = attemptCount;
     }
 
-    /** Returns the number of times that it was sent, since any {@link #resetBackoff}. */
+    /** Returns the number of times that it was sent; for a refused read, to its present replica. */
     int sendCount() {
         return sendCount;
     }

@@ -205,7 +205,8 @@ final class ReadQueue {
                 }
                 read.sent(0, 0);
                 if (read.refusals != null) {
-                    read.refusals.onSent(contact);
+                    // With a shared backoff, a few silent addresses would use up the timeout.
+                    read.resetBackoff(read.refusals.onSent(contact));
                 }
             }
             SentBatch batch = new SentBatch(nextAttempt++, 0, nowNanos, message.commands());
@@ -300,7 +301,6 @@ final class ReadQueue {
                 .orElseThrow();
         Refusals refusals = read.refusals == null ? new Refusals(refusal) : read.refusals;
         read.refusals = refusals;
-        read.resetBackoff();
         refusals.onRefused(attempt.contact(), refusal);
         if (untried(refusals).isEmpty()) {
             return Optional.of(refusals.failure(locator.contacts()));

@@ -26,8 +26,9 @@ final class Refusals {
         this.reason = first;
     }
 
-    void onSent(String contact) {
-        attemptCounts.merge(contact, 1, Integer::sum);
+    /** Returns the number of attempts at this replica. */
+    int onSent(String contact) {
+        return attemptCounts.merge(contact, 1, Integer::sum);
     }
 
     void onRefused(String contact, Failed refusal) {

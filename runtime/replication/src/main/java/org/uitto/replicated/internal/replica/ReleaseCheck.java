@@ -126,7 +126,7 @@ final class ReleaseCheck {
 
     ReleaseStatus status() {
         return new ReleaseStatus(
-                isChecking(),
+                isChecking() || replica.applied.constraints().isChecking(),
                 unserved().count(),
                 skipsData(),
                 Stream.concat(incompatibilities().stream(), restrictions().errors().stream())

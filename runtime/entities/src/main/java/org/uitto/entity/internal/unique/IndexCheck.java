@@ -1,0 +1,193 @@
+package org.uitto.entity.internal.unique;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityPage;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Unique;
+import org.uitto.entity.internal.storage.EntityStore;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.PageQuery;
+import org.uitto.replicated.internal.effect.Decision;
+
+/**
+ * Compares the committed index with this process's functions while it is a follower, so that it can accept keys as soon as it leads. It scans all
+ * entities once, and then compares those that other leaders change. It writes nothing. Belongs to the replica's thread.
+ */
+final class IndexCheck {
+    private static final int PAGE_SIZE = 200;
+    private static final int MAX_BATCH_SIZE = 1_000;
+
+    /** With more, the scan starts again, which needs no memory. */
+    private static final int MAX_PENDING = 100_000;
+
+    private static final long NOT_CHECKED = -1;
+    private static final PageQuery FIRST_PAGE = new PageQuery(0, EntityTypeKey.SLICES, Optional.empty(), PAGE_SIZE);
+
+    private final Declarations declarations;
+    private final UniqueKeys.States states;
+    private final EntityStore store;
+
+    /** All entities before {@link #nextPage} have the stored keys, except perhaps these. */
+    private final Set<String> pending = new LinkedHashSet<>();
+
+    /** Null after the scan. */
+    private @Nullable PageQuery nextPage = FIRST_PAGE;
+
+    /** The revision of each constraint when the scan started; empty if there is nothing to compare. */
+    private List<Long> revisions = List.of();
+
+    /** Null while the state is being changed. */
+    private @Nullable EntityTable committed;
+
+    private @Nullable Consumer<Boolean> onResult;
+    private boolean hasDifference;
+    private boolean isLeader;
+    private boolean isRunning;
+
+    IndexCheck(Declarations declarations, UniqueKeys.States states, EntityStore store) {
+        this.declarations = declarations;
+        this.states = states;
+        this.store = store;
+    }
+
+    boolean isScanning() {
+        return isTracking() && nextPage != null && !isLeader;
+    }
+
+    private boolean isTracking() {
+        return !revisions.isEmpty() && !hasDifference;
+    }
+
+    /** Forgets the state, and all findings. */
+    void reset() {
+        committed = null;
+        revisions = List.of();
+        pending.clear();
+        nextPage = FIRST_PAGE;
+        hasDifference = false;
+    }
+
+    void onApplied(EntityEvent event) {
+        committed = null;
+        if (isTracking() && pending.add(event.entityId()) && pending.size() > MAX_PENDING) {
+            reset();
+        }
+    }
+
+    void onCommitted(EntityTable table) {
+        if (!declarations.isChecked()) {
+            return;
+        }
+        List<Long> current = revisionsIn(table);
+        if (!current.equals(revisions)) {
+            reset();
+            revisions = current;
+        }
+        committed = table;
+        proceed();
+    }
+
+    private List<Long> revisionsIn(EntityTable table) {
+        List<Long> found = new ArrayList<>();
+        boolean hasAny = false;
+        for (Constraint each : declarations.storedIn(table)) {
+            boolean isEnforced = declarations.enforces(each);
+            if (isEnforced && each.isBuilding()) {
+                return List.of();
+            }
+            found.add(isEnforced ? each.revision() : NOT_CHECKED);
+            hasAny |= isEnforced;
+        }
+        return hasAny ? found : List.of();
+    }
+
+    /** Notifies {@code listener} whether all keys are known to be equal: after the next {@link #onCommitted}, once the last changes of the former leader are compared. */
+    void onElected(Consumer<Boolean> listener) {
+        isLeader = true;
+        onResult = listener;
+    }
+
+    void onLeadershipLost() {
+        isLeader = false;
+        onResult = null;
+        if (hasDifference) {
+            reset(); // This leader may have corrected it.
+        }
+    }
+
+    private void proceed() {
+        boolean isDue = onResult != null
+                ? nextPage == null && !pending.isEmpty()
+                : nextPage != null || pending.size() >= PAGE_SIZE;
+        if (isTracking() && isDue) {
+            if (!isRunning) {
+                isRunning = true;
+                Objects.requireNonNull(declarations.context.storage())
+                        .replica()
+                        .execute(() ->
+                                step(pending.stream().limit(MAX_BATCH_SIZE).toList()));
+            }
+        } else if (onResult != null) {
+            Consumer<Boolean> listener = onResult;
+            onResult = null;
+            listener.accept(!hasDifference && nextPage == null);
+        }
+    }
+
+    /** Compares some entities, and lists the next. */
+    private void step(List<String> ids) {
+        EntityTable table = committed;
+        if (table == null || !isTracking()) {
+            isRunning = false;
+            return;
+        }
+        PageQuery query = ids.size() < MAX_BATCH_SIZE ? nextPage : null;
+        if (table.isOnDisk()) {
+            List<Object> reads = new ArrayList<>(Indexer.readsOf(ids));
+            Optional.ofNullable(query).ifPresent(reads::add);
+            List<?> task = List.of(new UniqueCommand.Task<>("", reads, Decision::none));
+            if (!store.isLoaded(table, task)) {
+                store.load(table, task, () -> step(ids));
+                return;
+            }
+        }
+        IndexUpdate index = new IndexUpdate(table.rows(), declarations.storedIn(table));
+        hasDifference = ids.stream().anyMatch(id -> differs(table, index, id));
+        ids.forEach(pending::remove);
+        if (query != null) {
+            EntityPage page = table.page(query);
+            pending.addAll(page.entityIds());
+            nextPage = page.next().isEmpty()
+                    ? null
+                    : PageQuery.of(declarations.type, table, EntityTypeKey.SLICES, page.next(), PAGE_SIZE);
+        }
+        isRunning = false;
+        proceed();
+    }
+
+    /** Returns whether the {@link Indexer} would change a key of the entity. */
+    private boolean differs(EntityTable table, IndexUpdate index, String id) {
+        KeyFunctions functions = new KeyFunctions(states, id, table.find(declarations.type.sliceOf(id), id));
+        @Nullable IndexedKey[] stored = index.keysOf(id);
+        for (int number = 0; number < stored.length; number++) {
+            Constraint constraint = index.constraints.get(number);
+            Unique<?> declared = declarations.find(constraint.name(), constraint.version());
+            if (constraint.isActive() && declared != null) {
+                IndexedKey key = functions.keyIn(declared);
+                boolean keepsKey = IndexedKey.isUnknown(key) && !IndexedKey.isUnknown(stored[number]);
+                if (!keepsKey && !Objects.equals(key, stored[number])) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

@@ -26,6 +26,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException.Rejected;
 import org.uitto.replicated.ReplicationException.ViewUnavailable;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.proxy.ProxySettings;
 
 /** A view is as available as its entities, on three simulated nodes. */
 @Tag("thorough")
@@ -124,6 +125,8 @@ class ViewAvailabilityTest {
         deploy(initials);
         List<NodeId> contacts = new ArrayList<>(cluster.nodes());
         contacts.addAll(List.of(new NodeId("gone1"), new NodeId("gone2")));
+        Duration retry = Duration.ofMillis(200);
+        cluster.settings().proxy(new ProxySettings(100, 16, 1 << 16, 1 << 16, 2, retry, retry, retry, TIMEOUT));
         cluster.restart(CLIENT, contacts);
 
         assertEquals(

@@ -16,15 +16,15 @@ class SnapshotNamesPageTest {
     @Test
     void theCommandPrintsTheHashInTheFileNames() throws IOException {
         Programs.assumeLinuxWith("iconv", "sha256sum");
-        Matcher command =
-                Pattern.compile("`(printf [^`]+)`").matcher(Files.readString(Path.of("../docs/reference/journals.md")));
+        Matcher command = Pattern.compile("hash=\\$\\((printf .+)\\)")
+                .matcher(Files.readString(Path.of("../docs/reference/journals.md")));
         assertTrue(command.find());
 
-        Process shell = new ProcessBuilder("sh", "-c", command.group(1).replace("PERSISTENCE_ID", "Cart|anna 1"))
+        Process shell = new ProcessBuilder("sh", "-c", command.group(1).replace("Cart|anna", "Cart|anna 1"))
                 .redirectErrorStream(true)
                 .start();
 
         String printed = new String(shell.getInputStream().readAllBytes(), UTF_8);
-        assertTrue(FileNames.stem("Cart|anna 1").endsWith("-" + printed.split(" ", 2)[0]), printed);
+        assertTrue(FileNames.stem("Cart|anna 1").endsWith("-" + printed.strip()), printed);
     }
 }

@@ -213,7 +213,12 @@ final class HistoryChecker {
             require(!request.isConfirmed(), "A confirmed command has no effect", request);
             // An actor's timer ends with its activation.
             boolean mayFail = kind == Kind.DEFER || request.sharesKey || mayDropStash(request);
-            require(mayFail || !request.hasTimedOut(), "An accepted command has no effect", request);
+            if (!mayFail && request.hasTimedOut()) {
+                // The error of a stashed command is sent at most once.
+                boolean mayBeDuplicate = kind == Kind.ADD && program.has(Feature.STASH) && program.has(Feature.UNIQUE);
+                require(mayBeDuplicate, "An accepted command has no effect", request);
+                request.hasLostRejection = true;
+            }
         }
     }
 

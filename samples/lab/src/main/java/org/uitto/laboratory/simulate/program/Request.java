@@ -38,6 +38,9 @@ final class Request {
     /** Whether a leader that skips a field of durable states may have handled it. */
     boolean mayMeetOlderRelease;
 
+    /** Whether it has timed out without an effect, which only a duplicate key can explain. */
+    boolean hasLostRejection;
+
     /** Whether a restore or a recovery may have undone it. */
     boolean mayBeUndone;
     /** Whether a recovery may have undone only one side of its messages. */

@@ -166,7 +166,9 @@ final class UniqueChecker {
         replay(stream, history);
         for (Request request : requests) {
             if (request.sentNanos > validFromNanos
-                    && request.failures.stream().anyMatch(ReplicationException.DuplicateKey.class::isInstance)) {
+                    && (request.hasLostRejection
+                            || request.failures.stream()
+                                    .anyMatch(ReplicationException.DuplicateKey.class::isInstance))) {
                 cluster.count("UNIQUE: DUPLICATE");
                 require(
                         possibleOwners(seatOf(request), request.sentNanos, request.failedNanos)

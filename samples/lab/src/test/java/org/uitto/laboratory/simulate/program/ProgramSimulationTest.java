@@ -108,6 +108,12 @@ class ProgramSimulationTest {
 
     @Tag("thorough")
     @Test
+    void theRejectionOfAStashedDuplicateMayBeLost() {
+        assertTrue(runReleases(1135, 1135).containsAll(Set.of("PROGRAM: STASH", "UNIQUE: DUPLICATE")));
+    }
+
+    @Tag("thorough")
+    @Test
     void aRefusedCanaryFailsNoRead() {
         assertTrue(runReleases(1099, 1099).contains("RELEASE: SKIPPED MIGRATION"));
     }

@@ -2,6 +2,7 @@ package org.uitto.kryo;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.schema.RemovalListener;
 import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
@@ -35,6 +36,12 @@ final class ReadContext {
     void reportOmission(Omission omission) {
         if (omissions != null) {
             omissions.accept(omission);
+        }
+    }
+
+    void reportRemovedByWriter(Class<?> type, String field) {
+        if (omissions instanceof RemovalListener listener) {
+            listener.onRemovedByWriter(type, field);
         }
     }
 

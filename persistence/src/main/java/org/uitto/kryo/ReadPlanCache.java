@@ -95,6 +95,7 @@ final class ReadPlanCache {
                         && !registry.versions().removals().isAccepted(each.classId(), each.part(), visibleVersions())) {
                     throw new KryoException(each.text());
                 }
+                context.reportRemovedByWriter(type, each.part());
                 registry.warnOfRestoredField(each.part() + " of " + type.getName());
             }
         }

@@ -5,10 +5,17 @@ package org.uitto.replicated;
  * normally skips them. It rejects this command instead:
  *
  * <ul>
- *   <li>if the caller has sent a value in an unknown field; or
+ *   <li>if the caller has sent a value in an unknown field;
+ *   <li>if the caller's release has removed a field that the leader's class has, and does not list in {@code @Removed}; or
  *   <li>if the command would change an existing entity, and the leader has skipped a stored value of any entity in its group.
  * </ul>
  *
- * <p>The second rule applies to every command of a {@code DurableStateBehavior}, also without this interface. A field that the leader declares as {@link org.uitto.kryo.Removed} is not unknown.
+ * <p>The last rule applies to every command of a {@code DurableStateBehavior}, also without this interface. A field that the leader declares as {@link org.uitto.kryo.Removed} is not unknown.
+ * Kryo must serialize the command, because other serializers send no schema. It is rejected otherwise.
  */
-public interface RequiresAllFields {}
+public interface RequiresAllFields {
+    /** Returns true to omit the second rule, because the command overwrites nothing, or its handler checks what it overwrites. */
+    default boolean mayLackRemovedFields() {
+        return false;
+    }
+}

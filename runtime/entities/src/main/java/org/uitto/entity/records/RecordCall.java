@@ -191,7 +191,8 @@ final class RecordCall<T, Result> {
         if (!unknown.isEmpty()) {
             throw new ReplicationException.Rejected(
                     "An update of a record of " + typeKey.name() + " could lose the values of " + unknown
-                            + ", which this process reads differently than the leader. If the function modifies its argument, return a changed copy instead. Otherwise deploy the same release on both.");
+                            + ", which this process reads differently than the leader. If the function modifies its argument, return a changed copy instead. Otherwise deploy the same release on both."
+                            + " To remove a field without this error, first deploy a release that keeps it, and lists it in @Removed.");
         }
         return differs.current();
     }

@@ -13,7 +13,12 @@ import org.uitto.replicated.RequiresAllFields;
  */
 public sealed interface RecordCommand<T> extends KryoSerializable {
     /** Stores a value unless the id has one, and replies whether it did. */
-    record Create<T>(T value, ActorRef<Boolean> replyTo) implements RecordCommand<T>, RequiresAllFields {}
+    record Create<T>(T value, ActorRef<Boolean> replyTo) implements RecordCommand<T>, RequiresAllFields {
+        @Override
+        public boolean mayLackRemovedFields() {
+            return true;
+        }
+    }
 
     /** Reads the value. */
     record Get<T>(ActorRef<Current<T>> replyTo) implements RecordCommand<T> {}
@@ -25,7 +30,12 @@ public sealed interface RecordCommand<T> extends KryoSerializable {
      * @param received the caller's copy of that version, which must be complete; empty to omit this check
      */
     record Replace<T>(String version, Optional<T> received, T value, ActorRef<Reply<T>> replyTo)
-            implements RecordCommand<T>, RequiresAllFields {}
+            implements RecordCommand<T>, RequiresAllFields {
+        @Override
+        public boolean mayLackRemovedFields() {
+            return true;
+        }
+    }
 
     /** Deletes the value, and replies whether there was one. */
     record Delete<T>(ActorRef<Boolean> replyTo) implements RecordCommand<T> {}
@@ -47,7 +57,7 @@ public sealed interface RecordCommand<T> extends KryoSerializable {
     /**
      * Nothing was stored, because the caller's class reads the value differently.
      *
-     * @param fields those of the leader's class
+     * @param fields those of the leader's class, except the ones that it lists in {@code @Removed}
      */
     record CopyDiffers<T>(Current<T> current, List<String> fields) implements Reply<T> {}
 }

@@ -13,7 +13,7 @@ import org.uitto.kryo.Removed;
 
 /**
  * The paths of the fields of a record class, such as {@code address.city.}, under their first names. They show why two releases read a value
- * differently: a migration or a declared removal is intended, and an unknown field would be lost.
+ * differently: a migration is intended, and so is a removal that the leader declares. Any other field that the caller lacks would be lost.
  */
 final class RecordFields {
     /** Stands for the contents of a field whose declared type does not show them. No caller is known to have all of them. */
@@ -27,15 +27,17 @@ final class RecordFields {
         add(type, "");
     }
 
+    /** Returns the fields whose values an update must keep. */
     List<String> paths() {
-        return List.copyOf(present);
+        return present.stream()
+                .filter(path -> removed.stream().noneMatch(path::startsWith))
+                .toList();
     }
 
-    /** Returns those of another release's {@link #paths} that this class neither has nor has removed. */
+    /** Returns those of another release's {@link #paths} that this class lacks. Its own {@code @Removed} does not count, because it may be rolled back. */
     List<String> unknownAmong(List<String> others) {
         return others.stream()
                 .filter(path -> path.endsWith(UNDECLARED) || !present.contains(path))
-                .filter(path -> removed.stream().noneMatch(path::startsWith))
                 .map(path -> path.replaceFirst("\\.$", ""))
                 .toList();
     }
@@ -60,11 +62,16 @@ final class RecordFields {
     private void addContents(Class<?> type, String path) {
         if (type.isRecord()) {
             Removed gone = type.getAnnotation(Removed.class);
-            Stream.of(gone == null ? new String[0] : gone.value()).forEach(name -> removed.add(path + name + "."));
+            List<String> listed = gone == null ? List.of() : List.of(gone.value());
             for (RecordComponent component : type.getRecordComponents()) {
                 Formerly former = component.getAnnotation(Formerly.class);
                 String own = path + (former == null ? component.getName() : former.value()[0]) + ".";
-                present.add(present.contains(own) ? own + UNDECLARED : own); // A new field may reuse a name.
+                if (!present.add(own)) { // A new field may reuse a name.
+                    present.add(own + UNDECLARED);
+                    removed.remove(own);
+                } else if (listed.contains(component.getName())) {
+                    removed.add(own);
+                }
                 add(component.getGenericType(), own);
             }
         } else if (type.isInterface() && type.isSealed()) {

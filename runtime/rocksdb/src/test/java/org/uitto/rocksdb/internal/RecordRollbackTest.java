@@ -97,13 +97,37 @@ class RecordRollbackTest {
     @Test
     void aNewerCallerCanWriteOnlyTheDefaultOfItsField() {
         deploy(Older.class, context -> new RecordBehavior<Older>(context) {});
-        ActorSystem<Void> client = start(Newer.class, Map.of("uitto.contact-points.0", address));
-        BlockingRecords<Newer> newer = Records.<Newer>of(client, key()).blocking();
+        BlockingRecords<Newer> newer =
+                Records.<Newer>of(client(Newer.class), key()).blocking();
 
         assertRejected("cents", () -> newer.create("a", new Newer(1, 50)));
         assertTrue(newer.create("a", new Newer(1, 0)));
         assertRejected("cents", () -> newer.withIdempotencyKey("key").update("a", account -> new Newer(2, 50)));
         assertEquals(Optional.of(new Newer(2, 0)), newer.update("a", account -> new Newer(account.euros() + 1, 0)));
+    }
+
+    @Removed("cents")
+    record Announced(int euros, long cents) implements KryoSerializable {}
+
+    @Test
+    void aCallerDropsAValueOnlyIfTheLeaderAlsoDeclaresItsFieldAsRemoved() {
+        var leader = deploy(Newer.class, context -> new RecordBehavior<Newer>(context) {});
+        leader.create("a", new Newer(2, 200));
+        BlockingRecords<Dropped> canary =
+                Records.<Dropped>of(client(Dropped.class), key()).blocking();
+
+        assertRejected("[cents]", () -> canary.update("a", account -> new Dropped(4)));
+        assertEquals(Optional.of(new Newer(2, 200)), leader.get("a"));
+        assertTrue(canary.create("b", new Dropped(1)));
+        assertEquals(Optional.of(new Dropped(3)), canary.update("b", account -> new Dropped(3)));
+
+        var announced = deploy(Announced.class, context -> new RecordBehavior<Announced>(context) {});
+        Records.<Dropped>of(client(Dropped.class), key()).blocking().update("a", account -> new Dropped(4));
+        assertEquals(Optional.of(new Announced(4, 0)), announced.get("a"));
+    }
+
+    private ActorSystem<Void> client(Class<?> release) {
+        return start(release, Map.of("uitto.contact-points.0", address));
     }
 
     private static void assertRejected(String text, Executable write) {

@@ -343,7 +343,7 @@ class RecordsTest {
 
     @Test
     @Tag("thorough")
-    void anotherReleaseMayMigrateOrRemoveAFieldButCannotLoseOne() {
+    void anotherReleaseMayMigrateAFieldButCannotLoseOne() {
         EntityTypeKey<RecordCommand<Account>> key = RecordBehavior.typeKey("Account");
         sharding.init(Entity.of(key, context -> new RecordBehavior<Account>(context) {}));
         BlockingRecords<Account> accounts = Records.of(system, key).blocking();
@@ -355,8 +355,9 @@ class RecordsTest {
         assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
         assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
 
-        updateWith(Dropped.class, account -> new Dropped(account.amount() + 2));
-        assertEquals(Optional.of(new Account(4, 0)), accounts.get("a"));
+        refusal = assertThrows(Rejected.class, () -> updateWith(Dropped.class, account -> new Dropped(4)));
+        assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
+        assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
     }
 
     @Test

@@ -56,6 +56,11 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
                 dropBy(command));
     }
 
+    @Override
+    public Object messageOf(Object command) {
+        return messageIn(command);
+    }
+
     private static @Nullable StashDrop dropBy(Object command) {
         if (command instanceof EntityCommand.Delete || command instanceof EntityCommand.ForgetImport) {
             return new StashDrop(StashDrop.ALL, Activations.DELETED.message());

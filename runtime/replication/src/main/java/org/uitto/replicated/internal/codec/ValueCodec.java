@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -37,6 +37,7 @@ import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.RequiresAllFields;
 
 /**
  * Serializes application values with the serializer that Pekko has for them. Layout: serializer id (4 bytes), manifest,
@@ -279,26 +280,26 @@ public final class ValueCodec {
      * {@link CodecException}.
      */
     public List<Object> readCommands(Input input, int count, ClassShapes writtenAs, AskHome home) {
-        return readCommands(input, count, writtenAs, home, command -> false);
+        return readCommands(input, count, writtenAs, home, UnaryOperator.identity());
     }
 
-    /** Also treats a command with a skipped value as unreadable, if it {@code requiresAllFields}. */
+    /**
+     * Also treats a command as unreadable if it violates {@link RequiresAllFields}.
+     *
+     * @param messageOf returns the application's command without its envelopes
+     */
     public List<Object> readCommands(
-            Input input, int count, ClassShapes writtenAs, AskHome home, Predicate<Object> requiresAllFields) {
+            Input input, int count, ClassShapes writtenAs, AskHome home, UnaryOperator<Object> messageOf) {
         List<Object> commands = new ArrayList<>(count);
-        List<Omission> skipped = new ArrayList<>();
-        Consumer<Omission> omissions = omissionLogger.andThen(skipped::add);
+        CommandFieldCheck check = new CommandFieldCheck(bindings, omissionLogger);
         home.enter();
         try {
             for (int i = 0; i < count; i++) {
-                Object command = readOrFailure(input, writtenAs, omissions);
-                commands.add(
-                        skipped.isEmpty() || !requiresAllFields.test(command)
-                                ? command
-                                : new CodecException("The leader's release lacks "
-                                        + skipped.get(0).text()
-                                        + ", and would lose its value. Finish the rolling update."));
-                skipped.clear();
+                check.reset();
+                Object command = readOrFailure(input, writtenAs, check);
+                String refusal =
+                        messageOf.apply(command) instanceof RequiresAllFields strict ? check.refusalOf(strict) : null;
+                commands.add(refusal == null ? command : new CodecException(refusal));
             }
         } finally {
             AskHome.leave();

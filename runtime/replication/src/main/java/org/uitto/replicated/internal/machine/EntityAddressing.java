@@ -20,6 +20,11 @@ public interface EntityAddressing {
         return new Address(null, 0, command, null, false, null);
     }
 
+    /** Returns only the message of {@link #addressOf}, which costs less. */
+    default Object messageOf(Object command) {
+        return command;
+    }
+
     /** Returns the command that passes {@code message} to an entity; the inverse of {@link #addressOf}. */
     default Object commandFor(String entityId, Object message, @Nullable Object activation) {
         return message;

@@ -10,7 +10,6 @@ import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.KeyedCommand;
@@ -114,16 +113,15 @@ final class CommandBatchHandler<Command, Event, State> {
                     codec.readSchemas(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(0);
             return new LocalCommands(
-                    codec.readCommands(
-                            input, serialized.count(), schemas, AskHome.of(batch.proxy()), this::requiresAllFields),
+                    codec.readCommands(input, serialized.count(), schemas, AskHome.of(batch.proxy()), this::messageOf),
                     contexts);
         } catch (CodecException e) {
             return new LocalCommands(Collections.nCopies(serialized.count(), e));
         }
     }
 
-    private boolean requiresAllFields(Object command) {
-        return KeyedCommand.unwrap(entities.addressOf(command).message()) instanceof RequiresAllFields;
+    private Object messageOf(Object command) {
+        return KeyedCommand.unwrap(entities.messageOf(command));
     }
 
     private CommandOrigin origin(CommandBatch batch, long number, Object command, CommandTraceContexts contexts) {

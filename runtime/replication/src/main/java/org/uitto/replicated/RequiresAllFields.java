@@ -7,11 +7,12 @@ package org.uitto.replicated;
  * <ul>
  *   <li>if the caller has sent a value in an unknown field;
  *   <li>if the caller's release has removed a field that the leader's class has, and does not list in {@code @Removed}; or
- *   <li>if the command would change an existing entity, and the leader has skipped a stored value of any entity in its group.
+ *   <li>if the command would change an existing entity or a single actor, and the leader has skipped any stored value of its group.
  * </ul>
  *
  * <p>The last rule applies to every command of a {@code DurableStateBehavior}, also without this interface. A field that the leader declares as {@link org.uitto.kryo.Removed} is not unknown.
  * Kryo must serialize the command, because other serializers send no schema. It is rejected otherwise.
+ * A stashed command or a durable message to which one of the first two rules applies waits for a leader with another release.
  */
 public interface RequiresAllFields {
     /** Returns true to omit the second rule, because the command overwrites nothing, or its handler checks what it overwrites. */

@@ -172,9 +172,16 @@ final class RecordCall<T, Result> {
         if (last instanceof Replaced<T> replaced) {
             return completedFuture(Optional.of(replaced.value()));
         }
-        Current<T> current = last instanceof CopyDiffers<T> differs ? requireAllFields(differs) : (Current<T>) last;
+        Current<T> current = last instanceof CopyDiffers<T> differs ? differs.current() : (Current<T>) last;
         if (current.value().isEmpty()) {
             return completedFuture(Optional.empty());
+        }
+        if (last instanceof CopyDiffers<T> differs) {
+            List<String> unknown = new RecordFields(current.value().get().getClass()).unknownAmong(differs.fields());
+            if (!unknown.isEmpty()) {
+                return refuseUnlessOutdated(ref, current, unknown)
+                        .thenCompose(outdated -> continueUpdate(ref, change, current, step));
+            }
         }
         Optional<T> received = last instanceof CopyDiffers ? Optional.empty() : current.value();
         T value = Objects.requireNonNull(
@@ -185,15 +192,20 @@ final class RecordCall<T, Result> {
                 .thenCompose(reply -> continueUpdate(ref, change, reply, step + 1));
     }
 
-    private Current<T> requireAllFields(CopyDiffers<T> differs) {
-        List<String> unknown =
-                new RecordFields(differs.current().value().orElseThrow().getClass()).unknownAmong(differs.fields());
-        if (!unknown.isEmpty()) {
-            throw new ReplicationException.Rejected(
-                    "An update of a record of " + typeKey.name() + " could lose the values of " + unknown
-                            + ", which this process reads differently than the leader. If the function modifies its argument, return a changed copy instead. Otherwise deploy the same release on both."
-                            + " To remove a field without this error, first deploy a release that keeps it, and lists it in @Removed.");
-        }
-        return differs.current();
+    /** A key stores the reply that led to a refusal. A repeat therefore asks whether that reply still holds, or it would fail after the rollout too. */
+    private CompletionStage<?> refuseUnlessOutdated(
+            EntityRef<RecordCommand<T>> ref, Current<T> current, List<String> unknown) {
+        requirePending();
+        CompletionStage<Current<T>> latest = options.key().isEmpty()
+                ? completedFuture(current)
+                : onExecutor(ref.<Current<T>>ask(Get::new, options.timeout()));
+        return latest.thenAccept(now -> {
+            if (now.version().equals(current.version())) {
+                throw new ReplicationException.Rejected(
+                        "An update of a record of " + typeKey.name() + " could lose the values of " + unknown
+                                + ", which this process reads differently than the leader. If the function modifies its argument, return a changed copy instead. Otherwise deploy the same release on both."
+                                + " To remove a field without this error, first deploy a release that keeps it, and lists it in @Removed.");
+            }
+        });
     }
 }

@@ -5,6 +5,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -44,16 +45,38 @@ final class RecordFields {
 
     private void add(Type type, String path) {
         if (type instanceof ParameterizedType generic) {
-            add(generic.getRawType(), path);
+            Class<?> raw = (Class<?>) generic.getRawType();
+            if (raw.isInterface()
+                    && !raw.isSealed()
+                    && !Iterable.class.isAssignableFrom(raw)
+                    && !Map.class.isAssignableFrom(raw)) {
+                present.add(path + UNDECLARED);
+            } else {
+                addClass(raw, path);
+            }
             Type[] arguments = generic.getActualTypeArguments();
             for (int i = 0; i < arguments.length; i++) {
                 add(arguments[i], path + i + ".");
             }
-        } else if (!(type instanceof Class<?> plain) || plain == Object.class) {
+        } else if (!(type instanceof Class<?> plain) || hidesContents(plain)) {
             present.add(path + UNDECLARED);
         } else if (plain.isArray()) {
             add(plain.getComponentType(), path);
-        } else if (!plain.isEnum() && !plain.getPackageName().startsWith("java.") && enclosing.add(plain)) {
+        } else {
+            addClass(plain, path);
+        }
+    }
+
+    /** Returns true for a raw type, and for a JDK type that an application's record may have. */
+    private static boolean hidesContents(Class<?> type) {
+        return type.getTypeParameters().length > 0
+                || type == Object.class
+                || type == Record.class
+                || (type.isInterface() && !type.isSealed());
+    }
+
+    private void addClass(Class<?> plain, String path) {
+        if (!plain.isEnum() && !plain.getPackageName().startsWith("java.") && enclosing.add(plain)) {
             addContents(plain, path);
             enclosing.remove(plain);
         }
@@ -75,7 +98,7 @@ final class RecordFields {
                 add(component.getGenericType(), own);
             }
         } else if (type.isInterface() && type.isSealed()) {
-            Stream.of(type.getPermittedSubclasses()).forEach(each -> add(each, path + each.getSimpleName() + "."));
+            Stream.of(type.getPermittedSubclasses()).forEach(each -> addClass(each, path + each.getSimpleName() + "."));
         } else {
             present.add(path + UNDECLARED);
         }

@@ -117,13 +117,23 @@ class RecordRollbackTest {
                 Records.<Dropped>of(client(Dropped.class), key()).blocking();
 
         assertRejected("[cents]", () -> canary.update("a", account -> new Dropped(4)));
+        assertRejected("[cents]", () -> addTwoOnce(canary));
         assertEquals(Optional.of(new Newer(2, 200)), leader.get("a"));
         assertTrue(canary.create("b", new Dropped(1)));
         assertEquals(Optional.of(new Dropped(3)), canary.update("b", account -> new Dropped(3)));
 
         var announced = deploy(Announced.class, context -> new RecordBehavior<Announced>(context) {});
-        Records.<Dropped>of(client(Dropped.class), key()).blocking().update("a", account -> new Dropped(4));
+        BlockingRecords<Dropped> caller =
+                Records.<Dropped>of(client(Dropped.class), key()).blocking();
+        addTwoOnce(caller);
+        addTwoOnce(caller);
         assertEquals(Optional.of(new Announced(4, 0)), announced.get("a"));
+    }
+
+    private static void addTwoOnce(BlockingRecords<Dropped> records) {
+        assertEquals(
+                Optional.of(new Dropped(4)),
+                records.withIdempotencyKey("key").update("a", account -> new Dropped(account.euros() + 2)));
     }
 
     private ActorSystem<Void> client(Class<?> release) {

@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.host;
 
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -360,7 +361,7 @@ final class ActivationHandler<Command> {
         Object command;
         try {
             command = next.decode(codec);
-        } catch (KryoSerializationException e) {
+        } catch (NotSerializableException e) {
             activation.readError = String.valueOf(e.getMessage());
             activations.logUnhandled(
                     activation.id,

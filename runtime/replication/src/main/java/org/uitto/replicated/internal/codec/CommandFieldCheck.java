@@ -1,14 +1,18 @@
 package org.uitto.replicated.internal.codec;
 
+import java.io.NotSerializableException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.SerializerBindings;
+import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.schema.RemovalListener;
 import org.uitto.replicated.RequiresAllFields;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /** Listens while a command is read, and decides whether it satisfies {@link RequiresAllFields}. Not thread-safe. */
-final class CommandFieldCheck implements Consumer<Omission>, RemovalListener {
+public final class CommandFieldCheck implements Consumer<Omission>, RemovalListener {
     private final SerializerBindings bindings;
     private final Consumer<Omission> logger;
     private @Nullable Omission skipped;
@@ -17,6 +21,26 @@ final class CommandFieldCheck implements Consumer<Omission>, RemovalListener {
     CommandFieldCheck(SerializerBindings bindings, Consumer<Omission> logger) {
         this.bindings = bindings;
         this.logger = logger;
+    }
+
+    /** Reads a stashed command or a durable message. One that violates {@link RequiresAllFields} counts as unreadable. */
+    public static Object read(StoredValue stored, KryoCodec codec) throws NotSerializableException {
+        CommandFieldCheck check = new CommandFieldCheck(codec.bindings(), codec::logOmission);
+        Object command = stored.value(codec, check);
+        String refusal = (check.skipped != null || check.removal != null)
+                        && KeyedCommand.unwrap(command) instanceof RequiresAllFields strict
+                ? check.refusalOf(strict)
+                : null;
+        if (refusal != null) {
+            throw new NotSerializableException(refusal);
+        }
+        return command;
+    }
+
+    /** Returns the error message for a command with another serializer than Kryo. */
+    public static String missingSchema(Object command) {
+        return command.getClass().getName()
+                + " implements RequiresAllFields, but its serializer sends no schema to compare. Let Kryo serialize it, or remove the interface.";
     }
 
     /** Forgets the previous command. */
@@ -41,8 +65,7 @@ final class CommandFieldCheck implements Consumer<Omission>, RemovalListener {
     @Nullable
     String refusalOf(RequiresAllFields command) {
         if (bindings.delegateFor(command) != null) {
-            return command.getClass().getName()
-                    + " implements RequiresAllFields, but its serializer sends no schema to compare. Let Kryo serialize it, or remove the interface.";
+            return missingSchema(command);
         } else if (skipped != null) {
             return "The leader's release lacks " + skipped.text()
                     + ", and would lose its value. Finish the rolling update.";

@@ -4,6 +4,7 @@ import java.util.List;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.ReferencedClasses;
+import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /**
@@ -27,13 +28,19 @@ public final class LocalCopies {
     }
 
     /**
-     * Returns a command as a remote leader would read it.
+     * Returns a command as a remote leader would read it: a {@link CodecException} if that would reject it for its serializer.
      *
      * @param message the application's message within {@code command}, or {@code command} itself
      */
     @SuppressWarnings("ReferenceEquality")
     public Object ofCommand(Object command, Object message) {
-        return mayChange(message, message == command ? commands : wrappedCommands) ? copyOf(command) : command;
+        ChosenSerializers serializers = message == command ? commands : wrappedCommands;
+        if (!mayChange(message, serializers)) {
+            return command;
+        }
+        return message instanceof RequiresAllFields && serializers.boundTo(message) != null
+                ? new CodecException(CommandFieldCheck.missingSchema(message))
+                : copyOf(command);
     }
 
     /** Returns what the leader passes to a proxy in its process, for a reply that it has serialized to {@code bytes}. */

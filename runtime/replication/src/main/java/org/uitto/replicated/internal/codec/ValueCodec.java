@@ -296,15 +296,24 @@ public final class ValueCodec {
         try {
             for (int i = 0; i < count; i++) {
                 check.reset();
+                int start = input.position();
                 Object command = readOrFailure(input, writtenAs, check);
-                String refusal =
-                        messageOf.apply(command) instanceof RequiresAllFields strict ? check.refusalOf(strict) : null;
+                String refusal = messageOf.apply(command) instanceof RequiresAllFields strict
+                        ? hasOtherSerializer(input, start)
+                                ? CommandFieldCheck.missingSchema(strict)
+                                : check.refusalOf(strict)
+                        : null;
                 commands.add(refusal == null ? command : new CodecException(refusal));
             }
         } finally {
             AskHome.leave();
         }
         return commands;
+    }
+
+    /** The command of a single actor follows its binding even if it has a Kryo id. */
+    private boolean hasOtherSerializer(Input input, int start) {
+        return new Input(input.getBuffer(), start, Integer.BYTES).readInt() != kryo.identifier();
     }
 
     private Object readOrFailure(Input input, ClassShapes writtenAs, Consumer<Omission> omissions) {

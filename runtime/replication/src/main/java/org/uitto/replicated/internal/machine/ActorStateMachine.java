@@ -9,6 +9,7 @@ import org.uitto.replicated.MemoryLimitAware;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
@@ -29,6 +30,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
     private final EventAndStateRoundTripCheck roundTrips;
     private final GrowthCheck growth;
     private final CodeChecksum code;
+    private final boolean isDurableState;
 
     ActorStateMachine(ReplicatedBehavior<Command, Event, State> own, StateMachineContext context) {
         if (own instanceof ProtocolVersionAware aware) {
@@ -44,6 +46,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         guard.reportTo(context.changes());
         this.behavior = own;
         this.runner = HandlerRunner.ofActor(own, guard, false);
+        this.isDurableState = runner.isDurableState();
         State emptyState = runner.emptyState();
         this.roundTrips = new EventAndStateRoundTripCheck(system, false, context.checks(), context.protocolVersion());
         this.growth = new GrowthCheck(own, system);
@@ -66,7 +69,8 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         List<Event> events = decision.events();
         State after = decision.state();
         if (!events.isEmpty()) {
-            if (runner.isDurableState() && !context.isStateTrusted().getAsBoolean()) {
+            if ((isDurableState || command instanceof RequiresAllFields)
+                    && !context.isStateTrusted().getAsBoolean()) {
                 throw context.incompleteState(
                         "The state of " + behavior.getClass().getName());
             }

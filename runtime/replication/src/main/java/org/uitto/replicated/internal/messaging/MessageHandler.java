@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.messaging;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +19,8 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactories;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.RequiresAllFields;
+import org.uitto.replicated.internal.codec.CommandFieldCheck;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
@@ -216,8 +219,8 @@ final class MessageHandler {
 
     private Object decode(Message message) {
         try {
-            return payloads.apply(message.payload()).value(context.codec);
-        } catch (KryoSerializationException e) {
+            return CommandFieldCheck.read(payloads.apply(message.payload()), context.codec);
+        } catch (NotSerializableException e) {
             throw new TemporaryRejectionException(
                     "This node cannot read the message, which waits for a leader that has its classes: "
                             + e.getMessage());
@@ -300,6 +303,9 @@ final class MessageHandler {
     }
 
     private byte[] encode(Object message) {
+        if (message instanceof RequiresAllFields && context.codec.bindings().delegateFor(message) != null) {
+            throw new IllegalArgumentException(CommandFieldCheck.missingSchema(message));
+        }
         try {
             byte[] payload = StoredValue.of(context.codec.rest(message)).toBytes();
             roundTrips.require(message, true);

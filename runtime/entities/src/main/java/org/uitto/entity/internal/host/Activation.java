@@ -1,6 +1,5 @@
 package org.uitto.entity.internal.host;
 
-import java.io.NotSerializableException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -13,8 +12,8 @@ import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
-import org.uitto.replicated.internal.codec.CommandFieldCheck;
 
 /** An entity on the leader from its start to its stop, if it needs more than a place in the cache. Not thread-safe. */
 final class Activation<Command> {
@@ -25,8 +24,8 @@ final class Activation<Command> {
      * @param command a {@link StoredValue} if an earlier activation has stashed it; a {@link FiredTimer} for a one-time timer
      */
     record StashedCommand(long number, Object command) {
-        Object decode(KryoCodec codec) throws NotSerializableException {
-            return command instanceof StoredValue stored ? CommandFieldCheck.read(stored, codec) : command;
+        Object decode(KryoCodec codec) throws KryoSerializationException {
+            return command instanceof StoredValue stored ? stored.value(codec) : command;
         }
     }
 

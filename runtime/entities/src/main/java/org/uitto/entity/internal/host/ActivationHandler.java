@@ -360,7 +360,7 @@ final class ActivationHandler<Command> {
         }
         Object command;
         try {
-            command = next.decode(codec);
+            command = next.command() instanceof StoredValue stored ? context.readCommand(stored) : next.command();
         } catch (NotSerializableException e) {
             activation.readError = String.valueOf(e.getMessage());
             activations.logUnhandled(

@@ -1,14 +1,18 @@
 package org.uitto.replicated.internal.machine;
 
+import java.io.NotSerializableException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.StoredValue;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.CheckBudget;
+import org.uitto.replicated.internal.codec.CommandFieldCheck;
 
 /**
  * The services that a replica provides to its {@link StateMachine}.
@@ -58,6 +62,11 @@ public record StateMachineContext(
                 subject
                         + " was not changed, because that could lose values: the leader's release lacks a stored field, which its log names, or its state has diverged."
                         + " During a rolling update, retry the command. Otherwise deploy a release that has the field, or declares it as @Removed; see docs/operate/releases.md.");
+    }
+
+    /** Reads a stored command in order to handle it. Also fails if that would violate {@code RequiresAllFields}. */
+    public Object readCommand(StoredValue stored) throws NotSerializableException {
+        return CommandFieldCheck.read(stored, KryoCodec.get(system));
     }
 
     public boolean hasThirdVersion() {

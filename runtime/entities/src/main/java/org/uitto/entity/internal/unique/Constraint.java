@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Unique;
 
@@ -43,6 +44,17 @@ record Constraint(
 
     boolean isBuilding() {
         return isActive && !isFinished();
+    }
+
+    /** Returns whether an entity's key was computed earlier. During a build, null may also mean that it is not indexed yet. */
+    boolean isKnown(@Nullable IndexedKey stored) {
+        return stored == null ? isFinished() : !IndexedKey.isUnknown(stored);
+    }
+
+    /** Returns the key that the index must have for an entity. One that has failed keeps its key. */
+    @Nullable
+    IndexedKey keyToStore(@Nullable IndexedKey stored, @Nullable IndexedKey computed) {
+        return IndexedKey.isUnknown(computed) && isKnown(stored) ? stored : computed;
     }
 
     int percent() {

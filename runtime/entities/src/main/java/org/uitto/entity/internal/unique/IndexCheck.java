@@ -181,9 +181,8 @@ final class IndexCheck {
             Constraint constraint = index.constraints.get(number);
             Unique<?> declared = declarations.find(constraint.name(), constraint.version());
             if (constraint.isActive() && declared != null) {
-                IndexedKey key = functions.keyIn(declared);
-                boolean keepsKey = IndexedKey.isUnknown(key) && !IndexedKey.isUnknown(stored[number]);
-                if (!keepsKey && !Objects.equals(key, stored[number])) {
+                IndexedKey key = constraint.keyToStore(stored[number], functions.keyIn(declared));
+                if (!Objects.equals(key, stored[number])) {
                     return true;
                 }
             }

@@ -319,12 +319,10 @@ final class Indexer {
             }
             IndexedKey old = stored[number];
             IndexedKey key = declared == null ? old : functions.keyIn(declared);
-            boolean isUnknown = IndexedKey.isUnknown(key);
-            boolean wasKnown = old == null ? constraint.isFinished() : old.kind() == IndexedKey.Kind.KEY;
-            keys[number] = isUnknown && wasKnown ? old : key; // An entity that has failed keeps its key.
-            if (isUnknown && declared != null) {
+            keys[number] = constraint.keyToStore(old, key);
+            if (IndexedKey.isUnknown(key) && declared != null) {
                 warn("Cannot compute the key of entity \"" + id + "\" in " + declared + ": " + functions.error);
-            } else if (wasKnown && !Objects.equals(old, key)) {
+            } else if (constraint.isKnown(old) && !Objects.equals(old, key)) {
                 // Further keys may be wrong, so the rest of the pass counts as a build.
                 update.constraints.set(number, record == null ? constraint : constraint.withProgress(true, 0));
                 warn(

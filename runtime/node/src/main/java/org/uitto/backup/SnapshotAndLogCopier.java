@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,7 @@ final class SnapshotAndLogCopier {
     private final GroupId group;
     private final Duration timeout;
     private final Set<String> unresponsive;
+    private final Map<Source, Long> erasureIndexes = new HashMap<>();
     private long lastKeepAliveNanos;
 
     /** The addresses that have not replied to this copier. */
@@ -289,10 +292,16 @@ final class SnapshotAndLogCopier {
     private long erasureIndex(Source source) {
         long snapshotIndex =
                 source.snapshot().map(info -> info.position().index()).orElse(0L);
-        return snapshotIndex == 0 || source.configuration().version() < ProtocolVersion.THIRD
-                ? 0
-                : platform.join(cluster.erasureIndex(group, source.contact(), snapshotIndex, timeout)
-                        .exceptionally(noReply -> snapshotIndex));
+        if (snapshotIndex == 0 || source.configuration().version() < ProtocolVersion.THIRD) {
+            return 0;
+        }
+        try {
+            return erasureIndexes.computeIfAbsent(
+                    source,
+                    absent -> platform.join(cluster.erasureIndex(group, source.contact(), snapshotIndex, timeout)));
+        } catch (CompletionException noReply) {
+            return snapshotIndex;
+        }
     }
 
     /** Returns whether the event of an erasure may no longer be kept, without which a last copy cannot filter the pages of {@code base}. */

@@ -7,7 +7,10 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +24,11 @@ import org.uitto.samples.docs.Checkout.CommandResult;
 @Timeout(600)
 class BackupPageTest {
     private static final String PAGE = "docs/operate/backup.md";
+    private static final String SETTINGS = "config/cluster.conf";
+    private static final String BUCKET = "s3://my-bucket/shop";
+    private static final List<String> NODES = List.of("a", "b", "c");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String STATUS = "config/uitto status --config config/client.conf";
 
     @TempDir
     private Path folder = Path.of("");
@@ -34,12 +41,31 @@ class BackupPageTest {
                 .until(() -> checkout.run(command), isExpected);
     }
 
+    private static void start(Checkout checkout, String node) {
+        checkout.start(Block.with("docs/operate/deployment.md", "node --config config/node-c.conf")
+                .lineWith("node-" + node));
+    }
+
     private static void startAll(Checkout checkout) {
-        Block.with("docs/operate/deployment.md", "node --config config/node-c.conf")
-                .text()
-                .lines()
-                .forEach(checkout::start);
-        await(checkout, "config/uitto status --config config/client.conf", result -> result.exitCode() == 0);
+        NODES.forEach(node -> start(checkout, node));
+        await(checkout, STATUS, result -> result.exitCode() == 0);
+    }
+
+    /** Follows steps 3 and 4 of a restore. */
+    private static void startRestored(Checkout checkout) {
+        start(checkout, "a");
+        CommandResult alone = await(checkout, STATUS, result -> result.text().matches("(?s).*counter +a +leader.*"));
+        assertEquals(1, alone.exitCode(), alone::text);
+        List.of("b", "c").forEach(node -> start(checkout, node));
+        await(checkout, STATUS, result -> result.exitCode() == 0);
+    }
+
+    /** Waits for the metric of the alert UittoTooFewVoters. */
+    private static void awaitGroupsWithTooFewVoters(Checkout checkout, int count) {
+        await(
+                checkout,
+                "curl --noproxy '*' --silent http://127.0.0.1:7361/metrics | grep ^uitto_node_missing_voters",
+                result -> result.text().endsWith(" " + count + ".0\n"));
     }
 
     private static void add(Checkout checkout, int sum) {
@@ -92,10 +118,10 @@ class BackupPageTest {
             runs(checkout, "--since monday", 0);
             runs(checkout, "tuesday.uitto --preview", 0);
 
-            List.of("a", "b", "c").forEach(checkout::kill);
+            NODES.forEach(checkout::kill);
             checkout.run("mv data lost");
             runs(checkout, "Restored 1 group", 0);
-            startAll(checkout);
+            startRestored(checkout);
             add(checkout, 15);
             await(
                     checkout,
@@ -107,6 +133,77 @@ class BackupPageTest {
             runs(checkout, "Nothing was changed", 0);
             runs(checkout, "--yes --config", 0);
             add(checkout, 20);
+
+            awaitGroupsWithTooFewVoters(checkout, 1);
+            checkout.run("rm -r data/b data/c");
+            List.of("b", "c").forEach(node -> start(checkout, node));
+            await(
+                    checkout,
+                    "config/uitto members add all b=127.0.0.1:7352 c=127.0.0.1:7353 --config config/client.conf",
+                    result -> result.exitCode() == 0);
+            await(checkout, STATUS, result -> result.exitCode() == 0);
+            awaitGroupsWithTooFewVoters(checkout, 0);
+            checkout.kill("a");
+            add(checkout, 25);
         }
+    }
+
+    /** A directory replaces the page's bucket. ContinuousBackupCommandsTest covers S3. */
+    @Test
+    void bothWaysToRestoreToATimeOmitLaterWrites() throws IOException {
+        try (Checkout checkout = new Checkout(folder)) {
+            String location = folder.resolve("backups").toString();
+            String setting = Block.with(PAGE, "uitto.backup.location =").text();
+            checkout.append(SETTINGS, setting.replace(BUCKET, location) + "\nuitto.backup.interval = 2 s");
+            startAll(checkout);
+            add(checkout, 5);
+            String time = awaitRestorePoint(checkout, location).toString();
+            add(checkout, 10);
+            awaitRestorePoint(checkout, location);
+
+            NODES.forEach(checkout::stop);
+            checkout.run("mv data first");
+            checkout.append(SETTINGS, setting.replace(BUCKET, location + "-second"));
+            for (DocumentedCommand shown : DocumentedCommand.of(Block.with(PAGE, "--verify"))) {
+                CommandResult result =
+                        checkout.run(shown.command().replace(BUCKET, location).replace("90m ago", time));
+                assertEquals(0, result.exitCode(), result::text);
+            }
+            startRestored(checkout);
+            add(checkout, 10);
+            awaitRestorePoint(checkout, location + "-second");
+
+            NODES.forEach(checkout::stop);
+            checkout.run("mv data second");
+            checkout.append(SETTINGS, setting.replace(BUCKET, location + "-third"));
+            checkout.append(
+                    SETTINGS,
+                    Block.with(PAGE, "restore-from")
+                            .text()
+                            .replace(BUCKET, location)
+                            .replace("2026-12-29 16:05 +02:00", time));
+            startAll(checkout);
+            add(checkout, 10);
+            awaitRestorePoint(checkout, location + "-third");
+
+            NODES.forEach(checkout::stop);
+            startAll(checkout);
+            add(checkout, 15); // The settings have no effect once the cluster has data.
+        }
+    }
+
+    /** Returns the time of a restore point that is later than this call. */
+    private static Instant awaitRestorePoint(Checkout checkout, String location) {
+        Instant now = Instant.now();
+        Pattern line = Pattern.compile(
+                "Backups to " + Pattern.quote(location) + " by node .: the last restore point is (\\S+),");
+        Function<CommandResult, Optional<Instant>> newPoint = status -> line.matcher(status.text())
+                .results()
+                .map(found -> Instant.parse(found.group(1)))
+                .filter(now::isBefore)
+                .findFirst();
+        return newPoint.apply(
+                        await(checkout, STATUS, status -> newPoint.apply(status).isPresent()))
+                .orElseThrow();
     }
 }

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description =
-                "Prints the status of each replica of each group. Exits with 0 if all nodes respond, each group has a leader and every replica is participating; otherwise with 1.")
+                "Prints the status of each replica of each group. Exits with 0 if all nodes respond, each group has a leader and every replica is participating; otherwise with 1. Warnings, such as those about failing backups, do not change the exit code.")
 public final class StatusCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();

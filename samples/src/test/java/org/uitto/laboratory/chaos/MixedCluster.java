@@ -129,7 +129,7 @@ final class MixedCluster implements AutoCloseable {
     }
 
     private String diagnosis(String problem, String awaited) {
-        return problem + " while waiting until: " + awaited + "\n" + observer.describe() + "\n" + nodes.lastOutput();
+        return problem + " while waiting until: " + awaited + "\n" + nodes.lastOutput() + "\n" + observer.describe();
     }
 
     /** Checks the clients' histories and returns the counter's value. */

@@ -131,6 +131,20 @@ class OperatingProceduresTest {
         run(backup);
     }
 
+    @Test
+    void theDiskStoreShowsInTheDataDirectoryAndTheMetrics() {
+        checkout.append(
+                "config/cluster.conf", block("disk-store", "store = disk").text());
+        String command = block("disk-store", "--actor accounts").text();
+        NODES.forEach(node -> checkout.start(command.replace("node-a", "node-" + node)));
+
+        await(
+                "curl --noproxy '*' --silent http://127.0.0.1:7361/metrics | grep '^uitto_store_memory_bytes.* [1-9]'",
+                found -> found.exitCode() == 0);
+
+        follow("disk-store", "journal-store");
+    }
+
     private static String inlineCommand(String page, String command) throws IOException {
         assertTrue(Files.readString(Path.of("../docs/operate", page + ".md")).contains("`" + command + "`"), command);
         return command;

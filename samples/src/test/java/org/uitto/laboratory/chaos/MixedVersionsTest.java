@@ -87,6 +87,21 @@ class MixedVersionsTest {
         rollBackAndUpgrade(ReleasedJar.pathOfFifth(), true);
     }
 
+    /** The usual update, with a canary that is rolled back once. It takes a fraction of the time of the other tests. */
+    @Tag("long")
+    @Test
+    void theLastReleaseIsUpdatedNodeByNodeUnderLoad() throws Exception {
+        run(ReleasedJar.pathOfFifth(), mix -> {
+            mix.change("a", LocalCluster.OWN_CLASS_PATH);
+            mix.cluster.transferLeadershipTo("a");
+            mix.change("a", mix.jar);
+
+            mix.updateAndUpgrade();
+            mix.cluster.load.stop();
+            assertTrue(mix.cluster.check() > 0);
+        });
+    }
+
     private void rollBackAndUpgrade(String jar, boolean hasRunReleasedUpgrade) throws Exception {
         run(jar, mix -> {
             if (hasRunReleasedUpgrade) {
@@ -101,6 +116,8 @@ class MixedVersionsTest {
             mix.change("c", mix.jar);
 
             mix.updateAndUpgrade();
+            mix.lead("a", "c", true);
+            mix.askWithReleasedClient(); // Released clients keep working, also after a failover.
             mix.cluster.load.stop();
             mix.cluster.check();
         });
@@ -173,7 +190,7 @@ class MixedVersionsTest {
             }
         }
 
-        /** Updates every node and agrees on the present version. Released clients keep working, also after a failover. */
+        /** Updates every node and agrees on the present version. */
         void updateAndUpgrade() throws Exception {
             for (String node : cluster.nodes.nodes()) {
                 change(node, LocalCluster.OWN_CLASS_PATH);
@@ -181,8 +198,6 @@ class MixedVersionsTest {
             cluster.await(
                     () -> client(TestJvm.command(), "upgrade", "--yes").exitCode() == 0,
                     "all groups agree on the present version");
-            lead("a", "c", true);
-            askWithReleasedClient();
         }
 
         void change(String node, String classPath) throws InterruptedException {

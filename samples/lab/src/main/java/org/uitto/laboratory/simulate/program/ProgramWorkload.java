@@ -241,6 +241,8 @@ public final class ProgramWorkload implements Workload {
     public void onErased(String entityId, boolean isComplete) {
         if (!isComplete) {
             erasedNanos.put(entityId, world.nowNanos());
+            client.requests.forEach(
+                    request -> request.mayHaveLostKey |= request.hasKey && request.entityId.equals(entityId));
         }
     }
 

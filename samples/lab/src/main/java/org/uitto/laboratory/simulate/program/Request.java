@@ -43,6 +43,9 @@ final class Request {
 
     /** Whether a restore or a recovery may have undone it. */
     boolean mayBeUndone;
+    /** Whether an erasure may have removed its key, so that a retry takes effect again after the first reply. */
+    boolean mayHaveLostKey;
+
     /** Whether a recovery may have undone only one side of its messages. */
     boolean mayLoseMessages;
     /** Whether its messages may have been handled in several histories. */
@@ -59,6 +62,11 @@ final class Request {
         this.action = action;
         this.sentNanos = sentNanos;
         this.sender = sender;
+    }
+
+    /** Returns the time by which its events in the current history were committed; {@link Long#MAX_VALUE} if that is unknown. */
+    long committedByNanos() {
+        return mayBeUndone || mayHaveLostKey ? Long.MAX_VALUE : repliedNanos;
     }
 
     boolean isInProgress() {

@@ -189,8 +189,7 @@ final class UniqueChecker {
                 : forgetsVersions
                         || tenures.stream()
                                 .noneMatch(each -> seatOf(each.cause) == lookup.seat
-                                        && !each.cause.mayBeUndone
-                                        && each.cause.repliedNanos < lookup.sentNanos
+                                        && each.cause.committedByNanos() < lookup.sentNanos
                                         && each.earliestEndNanos > lookup.endedNanos);
         require(isRight, "A lookup is stale or wrong", lookup);
     }
@@ -217,9 +216,9 @@ final class UniqueChecker {
             lastEntries.put(event.entityId(), entry);
             Tenure ended = current.remove(event.entityId());
             if (ended != null) {
-                boolean isOwn = cause != null && cause.action.kind() == entry.kind() && !cause.mayBeUndone;
+                boolean isOwn = cause != null && cause.action.kind() == entry.kind();
                 ended.earliestEndNanos = cause == null ? 0 : cause.sentNanos;
-                ended.latestEndNanos = (cause != null && isOwn) ? cause.repliedNanos : Long.MAX_VALUE;
+                ended.latestEndNanos = (cause != null && isOwn) ? cause.committedByNanos() : Long.MAX_VALUE;
             }
             if (cause != null && entry.kind() == Kind.ADD) {
                 // An import is checked after each batch of two events.

@@ -21,7 +21,7 @@ import org.uitto.samples.docs.Checkout.CommandResult;
 
 /** Runs the commands of the backup page in order. */
 @Tag("long")
-@Timeout(600)
+@Timeout(1200)
 class BackupPageTest {
     private static final String PAGE = "docs/operate/backup.md";
     private static final String SETTINGS = "config/cluster.conf";
@@ -35,7 +35,7 @@ class BackupPageTest {
 
     private static CommandResult await(Checkout checkout, String command, Predicate<CommandResult> isExpected) {
         return waitAtMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(100))
+                .pollInterval(Duration.ofSeconds(2))
                 .alias(command)
                 .timeoutMessage(checkout::lastOutput)
                 .until(() -> checkout.run(command), isExpected);

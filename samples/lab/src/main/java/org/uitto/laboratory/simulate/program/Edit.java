@@ -36,7 +36,9 @@ enum Edit {
     ADD_TYPE,
     REMOVE_TYPE,
     /** The release cannot read the idle entity. */
-    BUG;
+    BUG,
+    /** A program that logs states does not list a field in {@code @Removed} before it removes it. */
+    OMIT_ANNOUNCEMENT;
 
     /** Returns the edit that the previous release must have. */
     Optional<Edit> prerequisite() {
@@ -61,7 +63,7 @@ enum Edit {
             case ADD_CLASS, USE_CONSTANT -> program.has(Feature.MESSAGES);
             case RENAME_FIELD, RENAME_CONSTANT, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
             case REMOVE_IDS -> program.has(Feature.NO_IDS);
-            case BUG, DECLARE_NOT_MIGRATED -> false;
+            case BUG, OMIT_ANNOUNCEMENT, DECLARE_NOT_MIGRATED -> false;
             default -> true;
         };
     }

@@ -288,6 +288,8 @@ final class HistoryChecker {
                     || request.action.equals(Action.breakingView(request.action.id()))
                     || (request.mayMeetOlderRelease
                             && String.valueOf(failure.getMessage()).contains("could lose values"))
+                    || (request.mayMeetRemovedField
+                            && String.valueOf(failure.getMessage()).contains("A release has removed"))
                     || mayDropStash(request);
         }
         boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;

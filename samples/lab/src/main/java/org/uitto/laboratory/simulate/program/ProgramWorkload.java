@@ -195,6 +195,9 @@ public final class ProgramWorkload implements Workload {
         }
         sentSinceCheck = Math.min(sentSinceCheck, MAX_REQUESTS_PER_CHECK / 2);
         rollouts.deployNext();
+        if (Release.of(operator().process().system()).has(Edit.OMIT_ANNOUNCEMENT)) {
+            client.requests.forEach(request -> request.mayMeetRemovedField = true);
+        }
         long startNanos = world.nowNanos();
         rollouts.mayRollBackDuringSplit(this::checkOlderRelease);
         if (program.style() == Program.Style.DURABLE_STATE && world.nowNanos() > startNanos) {

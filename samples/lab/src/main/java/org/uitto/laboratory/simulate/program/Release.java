@@ -69,7 +69,9 @@ public final class Release {
                         "Sum",
                         sumVersion(),
                         "Alarm",
-                        program.logsStates() && !has(Edit.REMOVE_JDK_FIELD) ? 3 : version(Edit.REMOVE_JDK_FIELD),
+                        program.logsStates() && !has(Edit.REMOVE_JDK_FIELD) && !has(Edit.OMIT_ANNOUNCEMENT)
+                                ? 3
+                                : version(Edit.REMOVE_JDK_FIELD),
                         "Last",
                         version(Edit.RENAME_FIELD),
                         "Pair",

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.uitto.laboratory.simulate.cluster.ClusterSetup;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.program.Program.Feature;
@@ -24,7 +25,9 @@ public enum ReleasePlan {
     /** A canary is rolled back after it has taken a snapshot with a filled field. */
     FILLED_CANARY(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD)),
     /** A field of durable states is rolled back at the cut of a split. */
-    ROLLBACK_AT_CUT(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD));
+    ROLLBACK_AT_CUT(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD)),
+    /** One release removes a field of durable states, while the leaders change. It takes every second seed of {@link #REMOVAL}. */
+    DIRECT_REMOVAL(Set.of(Edit.OMIT_ANNOUNCEMENT), List.of(Edit.REMOVE_JDK_FIELD));
 
     /** Each plan has one of this many consecutive seeds. */
     private static final int PERIOD = 25;
@@ -43,7 +46,11 @@ public enum ReleasePlan {
     /** Returns the plan of a seed, if it has one. Seed 1 has the first. */
     public static Optional<ReleasePlan> of(long seed) {
         int position = Math.floorMod(seed - 1, PERIOD);
-        return position < values().length ? Optional.of(values()[position]) : Optional.empty();
+        return Stream.of(values())
+                .filter(plan -> plan != DIRECT_REMOVAL)
+                .skip(position)
+                .findFirst()
+                .map(plan -> plan == REMOVAL && seed % 2 != 0 ? DIRECT_REMOVAL : plan);
     }
 
     /** Returns the operations of its runs. */
@@ -74,6 +81,8 @@ public enum ReleasePlan {
             case IDLE_MIGRATION -> usesKryo && !program.logsStates() && !program.has(Feature.DECLARED_VERSIONS);
             case REMOVAL, UNUSED_FIELD, FILLED_CANARY -> usesKryo && !program.logsStates();
             case FAULTY_CANARY -> !program.has(Feature.VIEWS); // A missing view would also keep it unready.
+            // An adapter would fill the field again.
+            case DIRECT_REMOVAL -> ROLLBACK_AT_CUT.suits(program) && !program.has(Feature.ADAPTERS);
             case ROLLBACK_AT_CUT -> usesKryo && program.style() == Style.DURABLE_STATE;
         };
     }

@@ -38,6 +38,9 @@ final class Request {
     /** Whether a leader that skips a field of durable states may have handled it. */
     boolean mayMeetOlderRelease;
 
+    /** Whether an older leader may reject it, because a newer one has logged the state without a field. */
+    boolean mayMeetRemovedField;
+
     /** Whether it has timed out without an effect, which only a duplicate key can explain. */
     boolean hasLostRejection;
 

@@ -304,6 +304,12 @@ final class Rollouts {
                 if (!awaitReady(machine, release, mayBeRefused)) {
                     return false;
                 }
+                for (int i = 0; i < 3 && plan == ReleasePlan.DIRECT_REMOVAL; i++) {
+                    cluster.count("RELEASE: " + Edit.OMIT_ANNOUNCEMENT);
+                    cluster.faults().handOver();
+                    cluster.clients().burstSoon(4);
+                    cluster.world().runFor(Duration.ofMillis(500));
+                }
             }
         }
         return !mayBeRefused || !isRefused();

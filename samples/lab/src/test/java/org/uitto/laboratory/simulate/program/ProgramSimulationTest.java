@@ -114,6 +114,12 @@ class ProgramSimulationTest {
 
     @Tag("thorough")
     @Test
+    void oneReleaseRemovesAFieldOfDurableStates() {
+        assertTrue(runReleases(27, 27).contains("RELEASE: OMIT_ANNOUNCEMENT"));
+    }
+
+    @Tag("thorough")
+    @Test
     void aRefusedCanaryFailsNoRead() {
         assertTrue(runReleases(1099, 1099).contains("RELEASE: SKIPPED MIGRATION"));
     }

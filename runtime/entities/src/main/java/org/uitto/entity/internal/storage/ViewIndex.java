@@ -55,7 +55,8 @@ public final class ViewIndex {
 
     private EntityTable committed = EntityTable.NONE;
 
-    private HeapViewRows rows = new HeapViewRows(ViewRows.EMPTY);
+    /** The rows of the heap store. */
+    private ViewRows rows = ViewRows.EMPTY;
 
     private UnwrittenRows unwritten;
     private @Nullable Handover inherited;
@@ -109,8 +110,8 @@ public final class ViewIndex {
             return;
         } else if (isCut && store == null) {
             EntityTable moved = table.splitState().handover();
-            handover = moved == null ? null : new Handover(moved.rangeOrAll(), rows.all(), views.get(0).builtSlices);
-            rows = new HeapViewRows(rows.all().only(table.rangeOrAll()));
+            handover = moved == null ? null : new Handover(moved.rangeOrAll(), rows, views.get(0).builtSlices);
+            rows = rows.only(table.rangeOrAll());
         } else if (handover != null && table.splitState().handover() == null) {
             handover = null;
         }
@@ -158,7 +159,7 @@ public final class ViewIndex {
 
     private void start() {
         if (inherited != null && inherited.slices.equals(committed.rangeOrAll())) {
-            rows = new HeapViewRows(inherited.rows.only(inherited.slices));
+            rows = inherited.rows.only(inherited.slices);
             int builtSlices = inherited.builtSlices;
             views.forEach(view -> view.builtSlices = builtSlices);
         }
@@ -179,7 +180,7 @@ public final class ViewIndex {
     int put(String entityId, @Nullable EntityRecord record) {
         EntityRows own = record == null ? EntityRows.NONE : record.viewRows(entityId, functions);
         if (store == null) {
-            rows.put(key.sliceOf(entityId), entityId, own, !views.get(0).isReady);
+            rows = rows.with(key.sliceOf(entityId), entityId, own, false);
         } else {
             unwritten.put(entityId, own);
         }
@@ -218,8 +219,8 @@ public final class ViewIndex {
     private <T> CompletableFuture<T> read(SliceRange slices, Function<RowSource, T> query) {
         DiskStore disk = store;
         if (disk == null) {
-            return completedFuture(query.apply(
-                    new RowSource(key, slices, rows.all(), slices.equals(committed.rangeOrAll()), null, null)));
+            return completedFuture(
+                    query.apply(new RowSource(key, slices, rows, slices.equals(committed.rangeOrAll()), null, null)));
         }
         Supplier<ViewRows> recent = unwritten.snapshot();
         return disk.query(stored -> query.apply(new RowSource(key, slices, recent.get(), false, stored, disk.codec)));
@@ -379,7 +380,7 @@ public final class ViewIndex {
         }
         builder = null;
         committed = EntityTable.NONE;
-        rows = new HeapViewRows(ViewRows.EMPTY);
+        rows = ViewRows.EMPTY;
         unwritten = new UnwrittenRows(key);
         trimmedBy = -1;
         if (store == null) {

@@ -125,7 +125,12 @@ public final class SimulatedEntityType<Command> {
 
     /** Starts hosting the type, like {@link ClusterSharding#init}. */
     public void host() {
-        new HostedEntityType<>(entity, router, () -> 1).start(true);
+        host(1);
+    }
+
+    /** Like {@link #host()}, on a node that hosts {@code typeCount} types in all. */
+    public void host(int typeCount) {
+        new HostedEntityType<>(entity, router, () -> typeCount).start(true);
     }
 
     /** Returns the reference that routes commands, like the result of {@link ClusterSharding#init}. */

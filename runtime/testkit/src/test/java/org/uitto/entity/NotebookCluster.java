@@ -60,6 +60,9 @@ final class NotebookCluster extends SimulatedCluster {
     /** Whether a node hosts the type from its next start on. */
     boolean hostsType = true;
 
+    /** The number of types that a node paces its polls for, from its next start on. */
+    int typeCount = 1;
+
     private final Map<NodeId, SimulatedEntityType<Notebook.Command>> types = new HashMap<>();
 
     /** The node whose event handler appends another line than that of the event, if any. */
@@ -125,7 +128,7 @@ final class NotebookCluster extends SimulatedCluster {
                             .withViews(views.getOrDefault(machine, new View<?, ?>[0])));
             types.put(machine, type);
             if (hostsType && !machine.equals(CLIENT)) {
-                type.host();
+                type.host(typeCount);
             }
         });
     }

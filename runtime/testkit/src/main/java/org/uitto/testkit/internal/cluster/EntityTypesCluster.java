@@ -97,7 +97,7 @@ public class EntityTypesCluster extends SimulatedCluster {
                 own.put(type.typeKey().name(), type);
             }
             if (!machine.equals(CLIENT)) {
-                own.values().forEach(SimulatedEntityType::host);
+                own.values().forEach(type -> type.host(own.size()));
             }
         });
     }

@@ -27,6 +27,7 @@ class LayoutPollTest {
         cluster.restartAll();
         cluster.write(IDS, "before");
         splitWithin(512, TIMEOUT);
+        cluster.settle(); // The long interval starts only after the first poll.
 
         removeFollowerFromFirstGroup();
 

@@ -92,7 +92,9 @@ final class ReadPlanCache {
             if (each.kind() == Incompatibility.Kind.DROPPED_FIELD) {
                 if (listener != null
                         && listener.replacesState()
-                        && !registry.versions().removals().isAccepted(each.classId(), each.part(), visibleVersions())) {
+                        && !registry.versions()
+                                .removals()
+                                .mayServeDefault(each.classId(), each.part(), visibleVersions())) {
                     throw new KryoException(each.text());
                 }
                 context.reportRemovedByWriter(type, each.part());

@@ -57,7 +57,7 @@ public final class EntryMetadata {
     /** In a snapshot, from protocol version 3: the erased entities. */
     public static final int ERASURES = 24;
 
-    /** In a snapshot: the versions of the application's classes that have read older data, and facts about them. In the log, from protocol version 6: new facts. */
+    /** In a snapshot: the versions of the application's classes that have read older data, and facts about them. In the log: new facts. */
     public static final int CLASS_VERSIONS = 25;
 
     /** In a snapshot of the disk store: how far its records have been rewritten with the current classes. */
@@ -68,6 +68,9 @@ public final class EntryMetadata {
 
     /** In a snapshot, from protocol version 6: the migrations with which the state was computed, and its origin after a rollback. */
     public static final int STATE_ORIGIN = 29;
+
+    /** In a snapshot, before protocol version 6: the removed fields that earlier releases would misread among the {@link #OMISSIONS}. */
+    public static final int REMOVED_FIELDS = 30;
 
     /** The empty metadata. */
     public static final EntryMetadata NONE = new EntryMetadata(new TreeMap<>());

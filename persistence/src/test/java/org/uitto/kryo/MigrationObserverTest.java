@@ -359,6 +359,21 @@ final class MigrationObserverTest {
     }
 
     @Test
+    void beforeTheUpgradeALoggedStateGetsADefaultOnlyIfTheRemovalIsNotRecorded() throws Exception {
+        KryoCodec removing = release(Cents.class);
+        removing.versions().removals().onOlderGroup();
+        StoredValue newer = StoredValue.of(removing.rest(new Cents(500)));
+        KryoCodec withoutFacts = release(Added.class);
+        KryoCodec withFacts = after(removing, Added.class);
+        withoutFacts.versions().removals().onOlderGroup();
+        withFacts.versions().removals().onOlderGroup();
+
+        VersionListener<Omission> asState = new VersionDifferences<Omission>().forWholeState();
+        assertEquals(new Added(0, 500), newer.value(withoutFacts, asState));
+        assertThrows(KryoSerializationException.class, () -> newer.value(withFacts, asState));
+    }
+
+    @Test
     void aLoggedStateGetsTheDefaultOfARemovedFieldOnlyIfItsClassDeclaresThat() throws Exception {
         StoredValue newer = StoredValue.of(release(Cents.class).rest(new Cents(500)));
         KryoCodec older = release(Added.class);

@@ -28,6 +28,8 @@ public final class ClassFacts {
         ADDED_FIELD,
         /** The id of a class, and a field that was removed before protocol version 6. */
         ACCEPTED_REMOVAL,
+        /** The id of a class, and a field that it has listed in {@code @Removed} on Uitto 0.6 or later, but before protocol version 6. */
+        DECLARED_REMOVAL,
         /** The process that has exported the facts enforces {@link FieldRemovals}. */
         CHECKS_REMOVALS,
         /** A behavior, a field with a view, and the place of the viewed collection. */
@@ -97,7 +99,8 @@ public final class ClassFacts {
 
     /** Returns whether a fact must precede the next event. The others stay on their node, so that a canary cannot make its peers refuse their data. */
     public static boolean isLogged(String fact) {
-        return fact.startsWith(factOf(Kind.JACKSON_STRUCTURE, "")) || fact.startsWith(factOf(Kind.VIEW, ""));
+        return Stream.of(Kind.JACKSON_STRUCTURE, Kind.VIEW, Kind.DECLARED_REMOVAL)
+                .anyMatch(kind -> fact.startsWith(factOf(kind, "")));
     }
 
     /** A task stays queued while it runs, so that other threads wait for its fact. */

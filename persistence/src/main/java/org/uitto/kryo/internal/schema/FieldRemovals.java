@@ -47,7 +47,12 @@ public final class FieldRemovals {
     /** Records that this process has a replica with an earlier version, and accepts the removals of its classes. */
     public void onOlderGroup() {
         hasOlderGroup = true;
-        classes.forEachRemovedField(this::accept);
+        classes.forEachRemovedField((id, field) -> {
+            accept(id, field);
+            if (id >= RegisteredType.FIRST_USER_ID) {
+                versions.facts().add(Kind.DECLARED_REMOVAL, id + " " + field);
+            }
+        });
     }
 
     private void accept(int id, String field) {
@@ -70,10 +75,18 @@ public final class FieldRemovals {
         if (hasOlderGroup) {
             accept(id, field);
         }
-        return hasOlderGroup
-                || visible.facts().find(Kind.ACCEPTED_REMOVAL, "").stream()
-                        .map(fact -> fact.split(" ", 2))
-                        .anyMatch(fact -> fact[1].equals(field) && isSameClass(Integer.parseInt(fact[0]), id));
+        return hasOlderGroup || isRecorded(Kind.ACCEPTED_REMOVAL, id, field, visible);
+    }
+
+    /** Returns whether only Uitto 0.5 or earlier has run without a field that this release has. It served the default, so that data must still open. */
+    public boolean mayServeDefault(int id, String field, ClassVersions visible) {
+        return !isRecorded(Kind.DECLARED_REMOVAL, id, field, visible) && isAccepted(id, field, visible);
+    }
+
+    private boolean isRecorded(Kind kind, int id, String field, ClassVersions visible) {
+        return visible.facts().find(kind, "").stream()
+                .map(fact -> fact.split(" ", 2))
+                .anyMatch(fact -> fact[1].equals(field) && isSameClass(Integer.parseInt(fact[0]), id));
     }
 
     /** Records that data was refused for the lack of this field, so that it can still be restored. */

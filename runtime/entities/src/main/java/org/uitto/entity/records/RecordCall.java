@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
@@ -198,7 +199,7 @@ final class RecordCall<T, Result> {
         requirePending();
         CompletionStage<Current<T>> latest = options.key().isEmpty()
                 ? completedFuture(current)
-                : onExecutor(ref.<Current<T>>ask(Get::new, options.timeout()));
+                : onExecutor(CompletionStageConverter.direct(ref.<Current<T>>ask(Get::new, options.timeout())));
         return latest.thenAccept(now -> {
             if (now.version().equals(current.version())) {
                 throw new ReplicationException.Rejected(

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Operations;
 import org.uitto.Raft;
@@ -44,6 +45,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Removed;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
@@ -156,6 +158,7 @@ class ReleaseTest {
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, ActorSystem<Void>> running = new HashMap<>();
     private String store = "disk";
+    private int protocolVersion = ProtocolVersion.SIXTH;
     private boolean hasSingleActor;
     private boolean isDurableState;
 
@@ -465,8 +468,30 @@ class ReleaseTest {
     }
 
     @Tag("thorough")
-    @Test
-    void aRollbackServesNoDefaultInADurableStateUnlessItDeclaresThat() {
+    @ParameterizedTest
+    @CsvSource({"4, disk", "5, heap"})
+    void aCanaryGetsARemovedFieldBackBeforeTheUpgrade(int version, String kind) {
+        protocolVersion = version;
+        store = kind;
+        startWithCredit(500, "a", "b", "c");
+        deploy("c", Release.DROPPED);
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> status("c").group(),
+                        group -> group.log().snapshot().isPresent()
+                                && group.disk().writesUnderWay() == 0);
+
+        deploy("c", Release.CREDIT);
+
+        lead("c");
+        assertCredit(500);
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void aRollbackServesNoDefaultInADurableStateUnlessItDeclaresThat(int version) {
+        protocolVersion = version;
         isDurableState = true;
         startWithCredit(500, "a", "b", "c");
         grant("ben", 7);
@@ -579,6 +604,8 @@ class ReleaseTest {
                 node,
                 "uitto.members",
                 addresses,
+                "uitto.raft.initial-protocol-version",
+                protocolVersion,
                 "uitto.entities.store",
                 store,
                 "uitto.data-directory",

@@ -185,6 +185,7 @@ public class CommandPathBenchmark {
                 machine,
                 new LeadershipSetup(
                         EntityAddressing.NONE,
+                        false,
                         codec,
                         settings,
                         sessions,

@@ -61,6 +61,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         this.term = term;
         LeadershipSetup parts = new LeadershipSetup(
                 replica.definition.addressing(),
+                replica.definition.mayLogStates(),
                 replica.codec,
                 replica.setup.settings(),
                 replica.applied.sessions(),

@@ -29,6 +29,10 @@ final class CommandEntryWriter {
 
     private final ValueCodec codec;
     private final EventAndReplySizeLimits limits;
+
+    /** Such a group logs facts with every protocol version, because a state without a removed field replaces a stored value. */
+    private final boolean mayLogStates;
+
     private final int maxEntryBytes;
     private final Output entry = new Output(256, -1);
 
@@ -42,7 +46,8 @@ final class CommandEntryWriter {
     private List<String> loggedFacts = List.of();
     private int keyBytes;
 
-    CommandEntryWriter(ValueCodec codec, EventAndReplySizeLimits limits) {
+    CommandEntryWriter(ValueCodec codec, EventAndReplySizeLimits limits, boolean mayLogStates) {
+        this.mayLogStates = mayLogStates;
         this.codec = codec;
         this.limits = limits;
         this.facts = KryoCodec.get(codec.system()).versions().facts();
@@ -133,7 +138,7 @@ final class CommandEntryWriter {
     @SuppressWarnings("ReferenceEquality") // The list is identical until the facts change.
     private void proposeFacts(Payloads.Builder proposals) {
         List<String> all = facts.all();
-        if (all == loggedFacts || codec.protocolVersion() < ProtocolVersion.SIXTH) {
+        if (all == loggedFacts || (!mayLogStates && codec.protocolVersion() < ProtocolVersion.SIXTH)) {
             return;
         }
         Set<String> logged = Set.copyOf(loggedFacts);

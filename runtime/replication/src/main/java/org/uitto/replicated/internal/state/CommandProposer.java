@@ -98,7 +98,7 @@ final class CommandProposer<Command, Event, State> {
         this.confirmations = confirmations;
         this.slowHandlers = slowHandlers;
         this.rejections = new RejectedCommandLogger(setup.context()::getLog);
-        this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
+        this.entries = new CommandEntryWriter(setup.codec(), setup.limits(), setup.mayLogStates());
         this.copies = new LocalCopies(setup.codec());
     }
 
@@ -170,10 +170,7 @@ final class CommandProposer<Command, Event, State> {
             rejections.logRejection(command, "was not handled: its handler failed", e);
             rejection = Rejection.of("Its handler failed: " + ApplicationExceptionPolicy.describe(e));
         } finally {
-            slowHandlers.check(
-                    "the command or event handler of",
-                    entities.addressOf(command).message(),
-                    entityId);
+            slowHandlers.check("the command or event handler of", entities.messageOf(command), entityId);
         }
         reject(queued, rejection);
         return true;

@@ -536,8 +536,7 @@ public final class CommittedState<Event, State> {
                 .map(new StateOrigin(codec, classes)::restore)
                 .orElse(StateOrigin.INITIAL);
         reader.versions.onRestoring(index);
-        for (Omission omission : UnknownDataTracker.omissions(
-                metadata.get(EntryMetadata.OMISSIONS).orElse(NO_BYTES))) {
+        for (Omission omission : RemovedFields.missingFrom(metadata)) {
             if (removedFields.isNeeded(omission)) {
                 reader.skipped.record(Extent.SNAPSHOT, omission, Optional.empty());
             } else if (RemovedFields.hasNamed(omission) || codec.isDeclaredRemoved(omission)) {

@@ -61,6 +61,7 @@ public final class LeaderTermState<Command, Event, State> {
      */
     public record LeadershipSetup(
             EntityAddressing entities,
+            boolean mayLogStates,
             ValueCodec codec,
             ReplicaSettings settings,
             Sessions sessions,

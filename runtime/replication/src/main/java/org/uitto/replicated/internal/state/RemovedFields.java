@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,8 +10,12 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.schema.RegisteredType;
+import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.state.GroupClasses.Used;
 
 /**
@@ -93,22 +98,41 @@ public final class RemovedFields {
                 && kryo.versions().isSourceOfMigration(field.classId, field.part);
     }
 
-    /** Returns the fields to name in a snapshot whose state was computed with these classes. */
-    List<Omission> forSnapshot(List<Used> used) {
+    /** Returns the skipped data and the removed fields that the metadata of a snapshot lists. */
+    static List<Omission> missingFrom(EntryMetadata metadata) throws CodecException {
+        List<Omission> all = new ArrayList<>();
+        for (int tag : List.of(EntryMetadata.OMISSIONS, EntryMetadata.REMOVED_FIELDS)) {
+            all.addAll(UnknownDataTracker.omissions(metadata.get(tag).orElse(new byte[0])));
+        }
+        return all;
+    }
+
+    /** Lists the {@code skipped} data and the removed fields in the metadata of a snapshot whose state was computed with the {@code used} classes. */
+    EntryMetadata addTo(EntryMetadata metadata, List<Omission> skipped, List<Used> used) {
         List<Omission> fields = removedFrom(used).toList();
         named.clear();
         fields.forEach(omission -> named.add(Field.of(omission)));
-        return fields;
+        List<Omission> omissions = new ArrayList<>(skipped);
+        List<Omission> others = new ArrayList<>();
+        fields.forEach(field -> (isUnderstoodByAllMembers(field) ? omissions : others).add(field));
+        return SnapshotCodec.with(
+                SnapshotCodec.with(metadata, EntryMetadata.OMISSIONS, UnknownDataTracker.toBytes(omissions)),
+                EntryMetadata.REMOVED_FIELDS,
+                UnknownDataTracker.toBytes(others));
+    }
+
+    /** Release 0.5 recognizes the removed fields of Kryo's classes. It takes the others for skipped data, as earlier releases do with all. */
+    private boolean isUnderstoodByAllMembers(Omission field) {
+        return codec.protocolVersion()
+                >= (field.classId() >= RegisteredType.FIRST_USER_ID ? ProtocolVersion.FIFTH : ProtocolVersion.SIXTH);
     }
 
     private Stream<Omission> removedFrom(List<Used> used) {
-        return codec.protocolVersion() < ProtocolVersion.SIXTH
-                ? Stream.empty()
-                : used.stream()
-                        .flatMap(each -> Stream.concat(declaredBy(each), droppedByJackson(each)))
-                        .filter(omission -> !givenUp.contains(Field.of(omission))
-                                && !isNeeded(omission)
-                                && !mustBeRestorable(Field.of(omission)));
+        return used.stream()
+                .flatMap(each -> Stream.concat(declaredBy(each), droppedByJackson(each)))
+                .filter(omission -> !givenUp.contains(Field.of(omission))
+                        && !isNeeded(omission)
+                        && !mustBeRestorable(Field.of(omission)));
     }
 
     private Stream<Omission> droppedByJackson(Used used) {

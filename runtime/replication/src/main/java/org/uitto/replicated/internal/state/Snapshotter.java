@@ -1,7 +1,6 @@
 package org.uitto.replicated.internal.state;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +22,6 @@ import org.uitto.log.store.SnapshotDraft;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.codec.StateSerializabilityCheck;
-import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
@@ -342,7 +340,7 @@ public final class Snapshotter {
         EntryMetadata otherMetadata = metadataOfLog();
         Erasures erasures = applied.erasures();
         boolean anySize = isOfAnySize;
-        List<Omission> omissions = new ArrayList<>(applied.skipped().all());
+        List<Omission> skipped = applied.skipped().all();
         Set<ClassSchema> used = applied.storedSchemas();
         RemovedFields removedFields = applied.removedFields();
         GroupClasses classes = applied.classes();
@@ -365,13 +363,12 @@ public final class Snapshotter {
                             used.addAll(schemas.all());
                             SnapshotCodec.schemasOnDisk(content.state()).forEach(stored -> used.addAll(stored.all()));
                             List<GroupClasses.Used> own = classes.with(used);
-                            omissions.addAll(removedFields.forSnapshot(own));
                             EntryMetadata withOrigin = SnapshotCodec.with(
                                     logMetadata, EntryMetadata.STATE_ORIGIN, origins.toBytes(origin, self, index, own));
-                            return SnapshotCodec.with(
+                            return removedFields.addTo(
                                     SnapshotCodec.with(withOrigin, EntryMetadata.CLASS_SCHEMAS, schemas.toBytes()),
-                                    EntryMetadata.OMISSIONS,
-                                    UnknownDataTracker.toBytes(omissions));
+                                    skipped,
+                                    own);
                         },
                         draft);
             } catch (CodecException e) {

@@ -160,11 +160,12 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
             return null;
         }
         Removed removed = type.getAnnotation(Removed.class);
+        if (removed != null && registered.id() >= RegisteredType.FIRST_USER_ID) {
+            hasRemovedFields = true;
+            versions.removals().declare(registered.id(), List.of(removed.value()));
+        }
         return local.computeIfAbsent(registered.id(), id -> {
             List<String> names = new ArrayList<>(removed == null ? List.of() : List.of(removed.value()));
-            if (removed != null && id >= RegisteredType.FIRST_USER_ID) {
-                hasRemovedFields = true;
-            }
             names.addAll(versionMarkersOf(type));
             if (type.isEnum()
                     && id >= RegisteredType.FIRST_USER_ID

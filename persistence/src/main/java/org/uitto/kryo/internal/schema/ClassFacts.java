@@ -28,7 +28,7 @@ public final class ClassFacts {
         ADDED_FIELD,
         /** The id of a class, and a field that was removed before protocol version 6. */
         ACCEPTED_REMOVAL,
-        /** The id of a class, and a field that it has listed in {@code @Removed} on Uitto 0.6 or later, but before protocol version 6. */
+        /** The id of a class, and a field that it has listed in {@code @Removed} on Uitto 0.6 or later. */
         DECLARED_REMOVAL,
         /** The process that has exported the facts enforces {@link FieldRemovals}. */
         CHECKS_REMOVALS,

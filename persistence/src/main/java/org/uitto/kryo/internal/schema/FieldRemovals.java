@@ -47,12 +47,12 @@ public final class FieldRemovals {
     /** Records that this process has a replica with an earlier version, and accepts the removals of its classes. */
     public void onOlderGroup() {
         hasOlderGroup = true;
-        classes.forEachRemovedField((id, field) -> {
-            accept(id, field);
-            if (id >= RegisteredType.FIRST_USER_ID) {
-                versions.facts().add(Kind.DECLARED_REMOVAL, id + " " + field);
-            }
-        });
+        classes.forEachRemovedField(this::accept);
+    }
+
+    /** Records the removed fields of a local class. Version 6 needs that too, because a peer may have been running since before the upgrade. */
+    public void declare(int id, List<String> fields) {
+        fields.forEach(field -> versions.facts().add(Kind.DECLARED_REMOVAL, id + " " + field));
     }
 
     private void accept(int id, String field) {

@@ -44,12 +44,14 @@ import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Removed;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -89,6 +91,9 @@ class ReleaseTest {
     @Removed("credit")
     record Replaced(int level, String money) implements Account {}
 
+    @Removed("level")
+    record Migrated(long credit) implements Account {}
+
     record Retyped(String level, String credit) implements Account {}
 
     private record Release(LongFunction<Account> events, UnaryOperator<Account> handler) {
@@ -99,6 +104,8 @@ class ReleaseTest {
         static final Release REPLACED = new Release(credit -> new Replaced(1, ""), event -> event);
         static final Release UNFILLED = new Release(CREDIT.events, event -> new Credit(2, 0));
         static final Release FILLED = new Release(credit -> new Filled(1, credit), event -> new Filled(2, 0));
+        static final Release MIGRATING = new Release(FILLED.events, event -> event);
+        static final Release MIGRATED = new Release(Migrated::new, event -> event);
         static final Release RETYPED = new Release(credit -> new Retyped("", ""), event -> event);
         static final Release FAULTY = new Release(CREDIT.events, event -> {
             throw new IllegalStateException("faulty handler");
@@ -488,6 +495,58 @@ class ReleaseTest {
     }
 
     @Tag("thorough")
+    @Test
+    void aCanaryGetsTheSourceOfAMigrationBackBeforeTheUpgrade() {
+        protocolVersion = ProtocolVersion.FIFTH;
+        store = "heap";
+        startWithCredit(0, "a", "b", "c");
+        List.of("a", "b", "c").forEach(node -> deploy(node, Release.MIGRATING));
+        lead("c");
+        grant("anna", 7);
+        waitAtMost(TIMEOUT).until(() -> status("c").oldVersions().isComplete());
+        awaitCurrentSnapshot("c");
+        deploy("c", Release.MIGRATED);
+        waitAtMost(TIMEOUT).until(() -> status("c").oldVersions().isComplete());
+        lead("c");
+        awaitCurrentSnapshot("c");
+
+        deploy("c", Release.MIGRATING);
+
+        lead("c");
+        assertEquals(new Filled(1, 7).toString(), grant("anna", READ));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void peersLearnARemovalFromARestartedCanary(boolean isUpgraded) {
+        protocolVersion = ProtocolVersion.FIFTH;
+        isDurableState = true;
+        startWithCredit(500, "a", "b", "c");
+        if (isUpgraded) {
+            MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.SIXTH);
+            waitAtMost(TIMEOUT)
+                    .until(() -> await(Raft.get(system("a")).operations().changeMembers(KEY.group(), upgrade, TIMEOUT))
+                                    .result()
+                            == MembershipOutcome.Result.DONE);
+            lead("c");
+            snapshot("c");
+        }
+        deploy("c", Release.DROPPED);
+        waitAtMost(TIMEOUT)
+                .until(
+                        () -> status("c").group(),
+                        group -> group.log().snapshot().isPresent()
+                                && group.disk().writesUnderWay() == 0);
+        deploy("c", Release.DROPPED);
+        lead("c");
+
+        grant("anna", 0);
+
+        waitAtMost(TIMEOUT).until(() -> status("a").failedEntities().count() == 1);
+    }
+
+    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(ints = {5, 6})
     void aRollbackServesNoDefaultInADurableStateUnlessItDeclaresThat(int version) {
@@ -703,6 +762,12 @@ class ReleaseTest {
                         () -> status(node).group(),
                         group -> group.log().snapshot().isPresent()
                                 && group.disk().writesUnderWay() == 0);
+    }
+
+    private void awaitCurrentSnapshot(String node) {
+        waitAtMost(TIMEOUT)
+                .until(() -> requestSnapshot(node) == SnapshotOutcome.Result.NOTHING_NEW
+                        && status(node).group().disk().writesUnderWay() == 0);
     }
 
     private void split() {

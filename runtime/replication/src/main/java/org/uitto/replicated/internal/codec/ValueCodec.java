@@ -378,7 +378,11 @@ public final class ValueCodec {
         }
     }
 
-    /** Adds the versions of classes that the group's log or snapshot has recorded. */
+    /**
+     * Adds the versions of classes that the group's log or snapshot has recorded.
+     *
+     * @param isCommitted false for a snapshot, which also has facts that only its writer knew
+     */
     public void restoreVersions(EntryMetadata metadata, boolean isCommitted) {
         List<String> facts = metadata.get(EntryMetadata.CLASS_VERSIONS)
                 .map(versions::restore)

@@ -160,11 +160,14 @@ final class OldVersionTracker implements VersionObserver {
             return;
         }
         boolean isRolledOut = rollout.isComplete();
+        // Before version 6, a canary also counts its rollout as complete.
+        boolean isOnAllMembers = isRolledOut && applied.codec().protocolVersion() >= ProtocolVersion.SIXTH;
         Set<String> ofEvents = Set.copyOf(events.classNames());
         List<Object> inputs = List.of(
                 nameCount,
                 applied.schemas().schemas(),
                 isRolledOut,
+                isOnAllMembers,
                 hasUnreadable,
                 ofEvents,
                 snapshots.latestIndex(),
@@ -172,7 +175,7 @@ final class OldVersionTracker implements VersionObserver {
         if (!snapshots.isInProgress() && !inputs.equals(searched)) {
             searched = inputs;
             namesOtherRemovals =
-                    applied.updateRemovedFields(name -> isRolledOut && (hasUnreadable || ofEvents.contains(name)));
+                    applied.updateRemovedFields(name -> isOnAllMembers && (hasUnreadable || ofEvents.contains(name)));
             keepsRemovedValues = hasUnreadable && applied.wouldNameRemovedFields();
             skippedMigrations = !isRolledOut && classes.removals().isEnforced() && applied.wouldNameRemovedFields()
                     ? applied.classes().skippedMigrations(applied.storedSchemas())

@@ -516,7 +516,7 @@ public final class CommittedState<Event, State> {
         isOpening = false;
         sessions = snapshot.sessions();
         EntryMetadata metadata = snapshot.metadata();
-        codec.restoreVersions(metadata, true);
+        codec.restoreVersions(metadata, false);
         metadata.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);
         // A snapshot from Uitto 0.2 has no lineage; the one that was applied here describes a prefix of it.
         lineage =

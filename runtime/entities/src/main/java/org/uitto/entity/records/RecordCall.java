@@ -20,7 +20,6 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
@@ -199,7 +198,7 @@ final class RecordCall<T, Result> {
         requirePending();
         CompletionStage<Current<T>> latest = options.key().isEmpty()
                 ? completedFuture(current)
-                : onExecutor(CompletionStageConverter.direct(ref.<Current<T>>ask(Get::new, options.timeout())));
+                : ref.<Current<T>>ask(Get::new, options.timeout()).thenApplyAsync(reply -> reply, options.executor());
         return latest.thenAccept(now -> {
             if (now.version().equals(current.version())) {
                 throw new ReplicationException.Rejected(

@@ -261,8 +261,18 @@ public final class OperatorCommands {
     /** Returns why {@code node} is not ready. */
     public List<String> reasonsNotReady(NodeId node) {
         return cluster.entitiesOn(node)
-                .map(running -> cluster.join(running.operations().readiness(Duration.ofSeconds(1)))
-                        .reasons())
+                .flatMap(running -> {
+                    var process = cluster.processOf(node).orElseThrow();
+                    var reply = running.operations()
+                            .readiness(Duration.ofSeconds(1))
+                            .toCompletableFuture();
+                    // A process that is killed during the check neither replies nor times out.
+                    cluster.require(
+                            cluster.world().runUntil(() -> reply.isDone() || !process.isAlive(), EntityCluster.LIMIT),
+                            "A readiness check did not end",
+                            node);
+                    return reply.isDone() ? Optional.of(reply.join().reasons()) : Optional.empty();
+                })
                 .orElse(List.of("It is down."));
     }
 

@@ -128,6 +128,12 @@ class ProgramSimulationTest {
         assertTrue(runReleases(1099, 1099).contains("RELEASE: SKIPPED MIGRATION"));
     }
 
+    @Tag("thorough")
+    @Test
+    void aRolloutContinuesIfANodeIsKilledDuringItsReadinessCheck() {
+        assertTrue(runReleases(2171, 2171).contains("NO_SPLIT: CRASH_OF_ALL"));
+    }
+
     @Tag("long")
     @Test
     void aSearchDeploysEveryKindOfRelease() {

@@ -6,11 +6,7 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 import static org.uitto.samples.PaymentNode.KEY;
 import static org.uitto.samples.PaymentNode.TIMEOUT;
 
-import java.io.File;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -91,12 +87,7 @@ class FifthReleaseFactsTest {
     }
 
     private static String settings(Class<?> event, int ownPort) {
-        return """
-                include required(classpath("uitto.conf"))
-                pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
-                uitto.proxy.give-up-after = 60 s
-                uitto.kryo.registrations."%s" = 3900
-                """.formatted(ownPort, event.getName());
+        return PaymentNode.settings(ownPort) + "uitto.kryo.registrations.\"" + event.getName() + "\" = 3900\n";
     }
 
     private String node(Class<?> event) {
@@ -116,34 +107,11 @@ class FifthReleaseFactsTest {
     }
 
     private void runFifth(Class<?> event, long net, String reply, Runnable check) throws Exception {
-        Path classes = folder.resolve("classes");
-        for (Class<?> type : PaymentNode.class.getNestMembers()) {
-            String name = type.getName().replace('.', '/') + ".class";
-            Files.createDirectories(classes.resolve(name).resolveSibling(""));
-            try (InputStream code = Objects.requireNonNull(type.getResourceAsStream("/" + name))) {
-                Files.write(classes.resolve(name), code.readAllBytes());
-            }
-        }
-        Path output = folder.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home", ""), "bin", "java")
-                                .toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        ReleasedJar.pathOfFifth() + File.pathSeparator + classes,
-                        PaymentNode.class.getName(),
-                        node(event),
-                        Long.toString(net))
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            waitAtMost(TIMEOUT).until(() -> Files.readString(output), text -> text.contains(PaymentNode.REPLY + reply));
+        try (PaymentProcess process =
+                new PaymentProcess(folder, ReleasedJar.pathOfFifth(), node(event), Long.toString(net))) {
+            process.awaitOutput(PaymentNode.REPLY + reply);
             check.run();
-            process.getOutputStream().close();
-            assertEquals(0, process.waitFor());
-        } finally {
-            process.destroyForcibly();
+            process.stop();
         }
     }
 }

@@ -32,6 +32,12 @@ final class PaymentNode {
 
     @KeepEvents
     private static final class Payment extends ReplicatedBehavior<Pay, Object, Object> {
+        private final String eventClass;
+
+        Payment(String eventClass) {
+            this.eventClass = eventClass;
+        }
+
         @Override
         protected Object emptyState() {
             return "";
@@ -41,7 +47,17 @@ final class PaymentNode {
         protected CommandHandler<Pay, Object, Object> commandHandler() {
             return (state, pay) -> pay.net() == 0
                     ? Effect().reply(pay.replyTo(), state.toString())
-                    : Effect().persist(new WithFee(pay.net(), 3)).thenReply(pay.replyTo(), Object::toString);
+                    : Effect().persist(newEvent(pay.net())).thenReply(pay.replyTo(), Object::toString);
+        }
+
+        private Object newEvent(long net) {
+            try {
+                return Class.forName(eventClass)
+                        .getDeclaredConstructor(long.class, long.class)
+                        .newInstance(net, 3);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(e);
+            }
         }
 
         @Override
@@ -52,11 +68,24 @@ final class PaymentNode {
 
     private PaymentNode() {}
 
+    /** Returns the settings that nodes and clients share. */
+    static String settings(int port) {
+        return """
+                include required(classpath("uitto.conf"))
+                pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
+                uitto.proxy.give-up-after = 60 s
+                payment.event = "%s"
+                """.formatted(port, WithFee.class.getName());
+    }
+
     static ActorSystem<Void> start(String settings) {
         ActorSystem<Void> system =
                 ActorSystem.create(Behaviors.empty(), "uitto", ConfigFactory.load(ConfigFactory.parseString(settings)));
         if (settings.contains("data-directory")) {
-            ClusterSharding.get(system).init(Entity.of(KEY, context -> new Payment()));
+            ClusterSharding.get(system)
+                    .init(Entity.of(
+                            KEY,
+                            context -> new Payment(system.settings().config().getString("payment.event"))));
         }
         return system;
     }
@@ -69,11 +98,13 @@ final class PaymentNode {
                 .join();
     }
 
-    /** Takes the settings and an amount, prints the reply, and runs until its input ends. */
+    /** Takes the settings and an optional amount, prints the reply, and runs until its input ends. */
     public static void main(String[] arguments) throws IOException {
         ActorSystem<Void> system = start(arguments[0]);
         try {
-            System.out.println(REPLY + pay(system, Long.parseLong(arguments[1])));
+            if (arguments.length > 1) {
+                System.out.println(REPLY + pay(system, Long.parseLong(arguments[1])));
+            }
             System.in.readAllBytes();
         } finally {
             system.terminate();

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
@@ -25,6 +26,10 @@ import org.uitto.replicated.internal.state.GroupClasses.Used;
 public final class RemovedFields {
     private static final String CAUSE = " (declared with @Removed)";
     private static final String JACKSON_CAUSE = " (a removed Jackson property)";
+
+    /** Ends the omission that makes earlier releases of Uitto refuse a snapshot. They print it in their error. */
+    private static final String DOWNGRADE_REMEDY = " (removed while Uitto 0.6 ran; if no peer has that data,"
+            + " start 0.6 again instead of the steps below, and see its docs/operate/upgrade.md)";
 
     private final ValueCodec codec;
     private final GroupClasses classes;
@@ -104,17 +109,23 @@ public final class RemovedFields {
         for (int tag : List.of(EntryMetadata.OMISSIONS, EntryMetadata.REMOVED_FIELDS)) {
             all.addAll(UnknownDataTracker.omissions(metadata.get(tag).orElse(new byte[0])));
         }
+        all.removeIf(omission -> omission.text().endsWith(DOWNGRADE_REMEDY));
         return all;
     }
 
     /** Lists the {@code skipped} data and the removed fields in the metadata of a snapshot whose state was computed with the {@code used} classes. */
     EntryMetadata addTo(EntryMetadata metadata, List<Omission> skipped, List<Used> used) {
         List<Omission> fields = removedFrom(used).toList();
-        named.clear();
-        fields.forEach(omission -> named.add(Field.of(omission)));
         List<Omission> omissions = new ArrayList<>(skipped);
         List<Omission> others = new ArrayList<>();
         fields.forEach(field -> (isUnderstoodByAllMembers(field) ? omissions : others).add(field));
+        others.stream().filter(field -> !named.contains(Field.of(field))).forEach(RemovedFields::warnOfDowngrade);
+        // Earlier releases cannot look these up in their classes, so they must refuse the snapshot with any classes.
+        others.stream()
+                .filter(field -> !isOfKryo(field))
+                .forEach(field -> omissions.add(Omission.ofAnything(field.text() + DOWNGRADE_REMEDY)));
+        named.clear();
+        fields.forEach(omission -> named.add(Field.of(omission)));
         return SnapshotCodec.with(
                 SnapshotCodec.with(metadata, EntryMetadata.OMISSIONS, UnknownDataTracker.toBytes(omissions)),
                 EntryMetadata.REMOVED_FIELDS,
@@ -123,8 +134,21 @@ public final class RemovedFields {
 
     /** Release 0.5 recognizes the removed fields of Kryo's classes. It takes the others for skipped data, as earlier releases do with all. */
     private boolean isUnderstoodByAllMembers(Omission field) {
-        return codec.protocolVersion()
-                >= (field.classId() >= RegisteredType.FIRST_USER_ID ? ProtocolVersion.FIFTH : ProtocolVersion.SIXTH);
+        return codec.protocolVersion() >= (isOfKryo(field) ? ProtocolVersion.FIFTH : ProtocolVersion.SIXTH);
+    }
+
+    private static boolean isOfKryo(Omission field) {
+        return field.classId() >= RegisteredType.FIRST_USER_ID;
+    }
+
+    private static void warnOfDowngrade(Omission field) {
+        LoggerFactory.getLogger(RemovedFields.class)
+                .warn(
+                        "The snapshots of this node no longer have {}. {} See docs/operate/upgrade.md.",
+                        field.text(),
+                        isOfKryo(field)
+                                ? "To restore that field, roll back the application before you downgrade Uitto."
+                                : "An earlier release of Uitto refuses them, and needs the state of a peer without this removal.");
     }
 
     private Stream<Omission> removedFrom(List<Used> used) {

@@ -89,6 +89,32 @@ class JacksonDowngradeTest {
         assertEquals("Receipt[net=100]", readOnCanary());
     }
 
+    @Test
+    void aRemovalFromASubtypeOfAPropertyIsRefused() throws Exception {
+        String receipt = """
+                import com.fasterxml.jackson.annotation.*;
+                public record Receipt(Part part) {
+                    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(Cash.class))
+                    interface Part {}
+                    %s
+                }
+                """;
+        String withFee = receipt.formatted("""
+                record Cash(long net, long fee) implements Part {}
+                public Receipt(long net, long fee) { this(new Cash(net, fee)); }
+                """);
+        deploy("a", fifth, withFee);
+        assertEquals("Receipt[part=Cash[net=100, fee=3]]", PaymentNode.pay(client, 100));
+        deploy(
+                "a",
+                CURRENT,
+                receipt.formatted("@org.uitto.kryo.Removed(\"fee\") record Cash(long net) implements Part {}"));
+        assertEquals("Receipt[part=Cash[net=100]]", readOnCanary());
+        takeSnapshot();
+
+        deploy("a", fifth, withFee).awaitOutput(REFUSAL);
+    }
+
     private void startAndPay() throws Exception {
         for (String node : ports.keySet()) {
             deploy(node, fifth, WITH_FEE);

@@ -2,6 +2,8 @@ package org.uitto.entity;
 
 import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -234,11 +236,24 @@ class JacksonReleasesTest {
     }
 
     @Test
-    void aWarningNamesASkippedPropertyOfDataWithoutARecordedStructure() throws Exception {
+    void anIgnoredPropertyIsDroppedByARewriteOnlyIfSnapshotsNameIt() throws Exception {
+        KryoCodec first = release(CREDIT);
+        StoredValue old = store(first, CREDIT, "{'credit':500}");
+        String ignoring = "@JsonIgnoreProperties(\"credit\") record Account() {}";
+
+        assertNull(old.rewrite(release(ignoring), new HashSet<>(), new HashSet<>()));
+        assertNotNull(old.rewrite(release(ignoring, first), new HashSet<>(), new HashSet<>()));
+        assertNotNull(old.rewrite(release("@Removed(\"credit\") " + ignoring), new HashSet<>(), new HashSet<>()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "@JsonIgnoreProperties(\"credit\")"})
+    void aWarningNamesASkippedPropertyOfDataWithoutARecordedStructure(String annotation) throws Exception {
         StoredValue old = store(release(CREDIT), CREDIT, "{'credit':500}");
 
         try (LoggedLines log = new LoggedLines(JacksonVersionCheck.class)) {
-            assertEquals(List.of("Account"), old.otherVersions(release("record Account(long balance) {}")));
+            assertEquals(
+                    List.of("Account"), old.otherVersions(release(annotation + " record Account(long balance) {}")));
             assertTrue(
                     log.all().toString().contains("the property credit"),
                     log.all().toString());

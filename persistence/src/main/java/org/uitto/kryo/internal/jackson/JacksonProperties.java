@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +41,12 @@ public record JacksonProperties(Map<String, Set<String>> values, Set<String> pat
         }
     }
 
-    /** Returns the paths of the values in properties that {@code other} lacks, and that are not among the {@code formerNames} of its classes. */
-    List<String> pathsUnknownTo(JacksonProperties other, Set<String> formerNames) {
+    /** Returns the paths of the values in properties that {@code other} lacks, unless its classes declare them as former names. */
+    List<String> pathsUnknownTo(JacksonProperties other, Predicate<String> isFormerName) {
         return values.keySet().stream()
                 .filter(path ->
                         !other.values.containsKey(path) && !other.paths.contains(path.replaceFirst("(\\[])+$", "")))
-                .filter(path -> Stream.of(path.replace("[]", "").split("/", 0)).noneMatch(formerNames::contains))
+                .filter(path -> Stream.of(path.replace("[]", "").split("/", 0)).noneMatch(isFormerName))
                 .toList();
     }
 

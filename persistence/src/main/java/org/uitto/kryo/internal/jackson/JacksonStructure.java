@@ -35,6 +35,7 @@ public final class JacksonStructure {
     /** Classes that all refer to each other have a description of exponential size. */
     private static final int MAX_OBJECTS = 20_000;
 
+    private static final String REMOVED = "org.uitto.kryo.Removed";
     private static final String ELEMENT = "[]";
     private static final String SET_ELEMENT = "[set]";
 
@@ -44,8 +45,11 @@ public final class JacksonStructure {
     /** The properties in the descriptions so far. */
     final Set<String> names = new TreeSet<>();
 
-    /** The aliases and the removed properties in them. */
+    /** The aliases in them, and the names in {@code @Removed}. */
     final Set<String> formerNames = new TreeSet<>();
+
+    /** The names in their {@code @JsonIgnoreProperties}. */
+    final Set<String> ignoredNames = new TreeSet<>();
 
     private boolean includesFormerNames;
     private int objectCount;
@@ -138,9 +142,11 @@ public final class JacksonStructure {
         names.addAll(description.keySet());
         if (includesFormerNames) {
             Map<String, String> former = aliasesOf(type);
+            formerNames.addAll(former.keySet());
+            formerNames.addAll(namesIn(type.raw(), REMOVED));
+            ignoredNames.addAll(ignoredByJackson(type));
             ignoredNamesOf(type).forEach(name -> former.putIfAbsent(name, ""));
             former.forEach((name, present) -> description.put(FORMER + name, present));
-            formerNames.addAll(former.keySet());
         }
         enclosing.remove(type);
         return description;
@@ -292,7 +298,7 @@ public final class JacksonStructure {
 
     /** Returns the properties that are declared as removed. */
     List<String> ignoredNamesOf(Declared type) {
-        return Stream.concat(ignoredByJackson(type).stream(), namesIn(type.raw(), "org.uitto.kryo.Removed").stream())
+        return Stream.concat(ignoredByJackson(type).stream(), namesIn(type.raw(), REMOVED).stream())
                 .toList();
     }
 

@@ -46,6 +46,7 @@ public final class JacksonVersionCheck {
     private final Map<Class<?>, Optional<LocalClass>> classes = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> names = new ConcurrentHashMap<>();
     private final Map<String, Set<String>> formerNames = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> ignoredNames = new ConcurrentHashMap<>();
 
     public JacksonVersionCheck(ClassVersions versions) {
         this.versions = versions;
@@ -82,6 +83,9 @@ public final class JacksonVersionCheck {
                 formerNames
                         .computeIfAbsent(manifest, any -> new ConcurrentSkipListSet<>())
                         .addAll(structure.formerNames);
+                ignoredNames
+                        .computeIfAbsent(manifest, any -> new ConcurrentSkipListSet<>())
+                        .addAll(structure.ignoredNames);
                 facts.add(ClassFacts.Kind.JACKSON_STRUCTURE, prefix + description);
             } catch (RuntimeException | LinkageError e) {
                 LoggerFactory.getLogger(JacksonVersionCheck.class)
@@ -304,7 +308,7 @@ public final class JacksonVersionCheck {
      * structure, nothing tells a rename from a removal that an earlier release has made on purpose.
      */
     public boolean reportUnknownValues(String manifest, JacksonProperties stored, JacksonProperties rewritten) {
-        List<String> paths = stored.pathsUnknownTo(rewritten, formerNames.getOrDefault(manifest, Set.of()));
+        List<String> paths = stored.pathsUnknownTo(rewritten, name -> isDeclared(manifest, name));
         for (String path : paths) {
             String name = rewritten.firstMissingOn(path);
             if (!name.isEmpty()
@@ -319,6 +323,17 @@ public final class JacksonVersionCheck {
             }
         }
         return !paths.isEmpty();
+    }
+
+    /** An ignored name counts only if a recorded structure has that property. Otherwise no snapshot names it as removed. */
+    private boolean isDeclared(String manifest, String name) {
+        return formerNames.getOrDefault(manifest, Set.of()).contains(name)
+                || (ignoredNames.getOrDefault(manifest, Set.of()).contains(name)
+                        && classes.values().stream()
+                                .flatMap(Optional::stream)
+                                .filter(local -> local.manifest.equals(manifest))
+                                .flatMap(local -> local.recorded().stream())
+                                .anyMatch(structure -> JacksonStructure.hasProperty(structure, name)));
     }
 
     /** Returns the class that a {@link Skipped#key} starts at. */

@@ -32,23 +32,34 @@ public final class GroupClasses {
         this.loader = system.dynamicAccess().classLoader();
     }
 
-    /** Adds the class of a state or an event, and those that its fields declare, unless Kryo writes it. */
+    /** Adds the class of a state or an event, and those that its fields can hold, unless Kryo writes it. */
     public synchronized void add(String nameOrManifest) {
         if (seen.add(nameOrManifest)) {
             find(NO_ID, nameOrManifest.replaceFirst("#.*", ""))
                     .filter(type -> isOfApplication(type)
                             && !type.isEnum()
                             && kryo.bindings().boundTo(type) != null)
-                    .ifPresent(root -> ClassModel.reachable(List.of(root), GroupClasses::declaredBy)
+                    .ifPresent(root -> ClassModel.reachable(List.of(root), GroupClasses::heldBy)
                             .forEach(type -> names.add(type.getName())));
         }
     }
 
-    private static Stream<Class<?>> declaredBy(Class<?> type) {
+    private static Stream<Class<?>> heldBy(Class<?> type) {
+        return declaredBy(type).orElse(List.of()).stream()
+                .flatMap(declared -> Stream.concat(
+                        Stream.of(declared),
+                        ClassModel.subtypesOf(declared).stream().filter(ClassModel::isConcrete)))
+                .filter(held -> declaredBy(held).isPresent());
+    }
+
+    private static Optional<List<Class<?>>> declaredBy(Class<?> type) {
         try {
-            return ClassModel.of(type).declaredClasses().filter(GroupClasses::isOfApplication).toList().stream();
+            return Optional.of(ClassModel.of(type)
+                    .declaredClasses()
+                    .filter(GroupClasses::isOfApplication)
+                    .toList());
         } catch (LinkageError | TypeNotPresentException e) {
-            return Stream.empty(); // It needs an absent library, so no value has this class.
+            return Optional.empty(); // It needs an absent library, so no value has this class.
         }
     }
 

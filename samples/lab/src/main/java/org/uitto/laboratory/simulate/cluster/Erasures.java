@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.uitto.entity.EntityErasure;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
@@ -69,15 +71,17 @@ public final class Erasures {
 
     /** An erasure waits for every node that the cluster remembers. The request is refused for the others. */
     private void forgetLostNodes() {
-
         for (NodeId node : cluster.nodes()) {
-            if (!cluster.world().node(node).isUp()) {
-                cluster.join(commands.process()
-                        .operations()
-                        .nodes()
-                        .forget(node, Duration.ofSeconds(1))
-                        .handle((done, refusal) -> true));
+            if (!cluster.world().node(node).isUp()
+                    && cluster.join(forget(node)
+                            .handle((done, refusal) -> String.valueOf(refusal).contains("is responsive")))) {
+                // It has stopped so recently that the other nodes have not noticed.
+                cluster.retry("A lost node cannot be forgotten", () -> forget(node));
             }
         }
+    }
+
+    private CompletionStage<Done> forget(NodeId node) {
+        return commands.operations().nodes().forget(node, Duration.ofSeconds(1));
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -65,9 +66,9 @@ record AccountLoad(ActorSystem<?> client, int accountCount) {
     }
 
     /** Starts transfers at random times, on average at most {@code perSecond} in a second. */
-    Running transfers(int perSecond) {
-        long maxPauseMicros = 2_000_000L * IN_FLIGHT / perSecond;
+    Running transfers(IntSupplier perSecond) {
         return new Running(() -> {
+            long maxPauseMicros = 2_000_000L * IN_FLIGHT / perSecond.getAsInt();
             long pauseMicros = ThreadLocalRandom.current().nextLong(maxPauseMicros);
             Executor later = CompletableFuture.delayedExecutor(pauseMicros, TimeUnit.MICROSECONDS, Runnable::run);
             return CompletableFuture.supplyAsync(this::transfer, later).thenCompose(reply -> reply);

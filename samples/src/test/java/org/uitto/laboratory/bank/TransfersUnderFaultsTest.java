@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -78,10 +79,14 @@ class TransfersUnderFaultsTest {
             expected = accounts.open();
             run.cluster().start("d");
             // A backup includes all events. Without a limit, the transfers during each one would lengthen the next.
-            AccountLoad.Running transfers = accounts.transfers(Math.max(100, TRANSFERS / LOAD_SECONDS));
+            AtomicLong quota = new AtomicLong(TRANSFERS / BACKUPS);
+            int perSecond = Math.max(100, TRANSFERS / LOAD_SECONDS);
+            AccountLoad.Running transfers =
+                    accounts.transfers(() -> quota.decrementAndGet() >= 0 ? perSecond : perSecond / 10);
             for (int round = 1; round <= BACKUPS; round++) {
                 long due = (long) TRANSFERS * round / BACKUPS;
                 run.await("the transfers have stalled", () -> transfers.replies.sum() >= due);
+                quota.set(TRANSFERS / BACKUPS);
                 CompletionStage<BackupReport> backup = Raft.get(run.client())
                         .operations()
                         .backups()

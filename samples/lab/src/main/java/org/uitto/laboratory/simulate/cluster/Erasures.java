@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.uitto.entity.EntityErasure;
@@ -75,8 +76,12 @@ public final class Erasures {
             if (!cluster.world().node(node).isUp()
                     && cluster.join(forget(node)
                             .handle((done, refusal) -> String.valueOf(refusal).contains("is responsive")))) {
-                // It has stopped so recently that the other nodes have not noticed.
-                cluster.retry("A lost node cannot be forgotten", () -> forget(node));
+                // It has stopped so recently that the other nodes have not noticed. It may also return.
+                cluster.retry(
+                        "A lost node cannot be forgotten",
+                        () -> cluster.world().node(node).isUp()
+                                ? CompletableFuture.completedFuture(Done.getInstance())
+                                : forget(node));
             }
         }
     }

@@ -195,7 +195,8 @@ final class DiskStore implements StoredRows.Source {
                 });
     }
 
-    private void report(StoreException failure) {
+    /** Tells the replica that this store has failed. Thread-safe. */
+    void report(StoreException failure) {
         setup.replica().execute(() -> {
             if (!copy.isClosed()) {
                 setup.onFailure().accept(failure);

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.WorkingCopy;
 import org.uitto.store.internal.rows.Row;
 import org.uitto.store.internal.rows.RowKey;
@@ -28,7 +29,12 @@ final class StoreOpener {
     /** Shares the files of the parent of a split, in a task of that one. */
     EntityTable fromHandover(EntityTable handover, String folder) {
         DiskStore parent = handover.disk().store();
-        parent.writer.writeHandover(handover);
+        try {
+            parent.writer.writeHandover(handover);
+        } catch (StoreException e) {
+            parent.report(e); // Its store refuses all further writes, so a retry needs its replica to restart.
+            throw e;
+        }
         store.copy.openCopyOf(parent.copy, folder);
         store.writer.clip(handover.rangeOrAll());
         EntityTable table = CheckpointedEntities.of(handover).in(store);

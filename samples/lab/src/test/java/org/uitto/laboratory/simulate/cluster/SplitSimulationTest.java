@@ -42,6 +42,15 @@ class SplitSimulationTest {
         assertTrue(rebuiltCount(5, 30) > 0);
     }
 
+    /** The parent's store fails while it writes the moved entities, and the parent writes nothing else. */
+    @Tag("thorough")
+    @Test
+    void aSplitFinishesAfterAFailedWriteOfItsHandover() {
+        Set<String> seen = run(120, 120);
+
+        assertTrue(seen.containsAll(Set.of("CUT: FAILING_STORE", "OUTCOME: DONE")), seen::toString);
+    }
+
     private static long rebuiltCount(long firstSeed, long lastSeed) {
         return LongStream.rangeClosed(firstSeed, lastSeed)
                 .map(seed -> ClusterPreset.SPLITS

@@ -215,9 +215,10 @@ final class HistoryChecker {
             boolean mayFail = kind == Kind.DEFER || request.sharesKey || mayDropStash(request);
             if (!mayFail && request.hasTimedOut()) {
                 // The error of a stashed command is sent at most once.
-                boolean mayBeDuplicate = kind == Kind.ADD && program.has(Feature.STASH) && program.has(Feature.UNIQUE);
-                require(mayBeDuplicate, "An accepted command has no effect", request);
-                request.hasLostRejection = true;
+                boolean mayBeDuplicate = kind == Kind.ADD && program.has(Feature.UNIQUE);
+                boolean mayBeRejected = mayBeDuplicate || breaksView(request);
+                require(program.has(Feature.STASH) && mayBeRejected, "An accepted command has no effect", request);
+                request.hasLostRejection = !breaksView(request);
             }
         }
     }
@@ -285,7 +286,7 @@ final class HistoryChecker {
         if (isStashFull || failure instanceof ReplicationException.Rejected) {
             return isStashFull
                     || kind == Kind.FAIL
-                    || request.action.equals(Action.breakingView(request.action.id()))
+                    || breaksView(request)
                     || (request.mayMeetOlderRelease
                             && String.valueOf(failure.getMessage()).contains("could lose values"))
                     || (request.mayMeetRemovedField
@@ -294,6 +295,10 @@ final class HistoryChecker {
         }
         boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;
         return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+    }
+
+    private static boolean breaksView(Request request) {
+        return request.action.equals(Action.breakingView(request.action.id()));
     }
 
     private boolean mayDropStash(Request request) {

@@ -118,6 +118,12 @@ class ProgramSimulationTest {
 
     @Tag("thorough")
     @Test
+    void theRejectionOfAStashedCommandThatBreaksAViewMayBeLost() {
+        assertTrue(run(196, 196).containsAll(Set.of("PROGRAM: STASH", "PROGRAM: FAILING_VIEW")));
+    }
+
+    @Tag("thorough")
+    @Test
     void oneReleaseRemovesAFieldOfDurableStates() {
         assertTrue(runReleases(27, 27).contains("RELEASE: OMIT_ANNOUNCEMENT"));
     }

@@ -91,8 +91,7 @@ public final class UntaggedTimeout implements InvocationInterceptor {
     }
 
     private void proceed(Invocation<Void> call, ExtensionContext context) throws Throwable {
-        boolean mayBeSlow = context.getTags().stream().anyMatch(tag -> !(Seeds.ARE_FEW && tag.equals(Seeds.TAG)));
-        if (IS_OFF || mayBeSlow) {
+        if (IS_OFF || mayBeSlow(context)) {
             call.proceed();
             return;
         }
@@ -104,6 +103,12 @@ public final class UntaggedTimeout implements InvocationInterceptor {
             throw failure;
         }
         watch.end();
+    }
+
+    /** A dynamic test does not inherit the tags of its factory. */
+    private static boolean mayBeSlow(ExtensionContext context) {
+        return context.getTags().stream().anyMatch(tag -> !(Seeds.ARE_FEW && tag.equals(Seeds.TAG)))
+                || context.getParent().filter(UntaggedTimeout::mayBeSlow).isPresent();
     }
 
     private static void halt(ExtensionContext context, Throwable failure) {

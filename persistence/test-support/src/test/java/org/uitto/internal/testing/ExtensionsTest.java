@@ -30,7 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** The JUnit extensions that the build applies to every test. */
 class ExtensionsTest {
     private static ExtensionContext context(String... tags) {
+        return childOf(Optional.empty(), tags);
+    }
+
+    private static ExtensionContext childOf(Optional<ExtensionContext> parent, String... tags) {
         Map<String, Object> values = Map.of(
+                "getParent", parent,
                 "getTags", Set.of(tags),
                 "getRequiredTestClass", String.class,
                 "getTestClass", Optional.of(String.class),
@@ -95,6 +100,11 @@ class ExtensionsTest {
     @Test
     void leavesATaggedTestAlone() {
         assertDoesNotThrow(() -> run(() -> Thread.sleep(200), context("thorough"), () -> {}));
+    }
+
+    @Test
+    void leavesADynamicTestOfATaggedFactoryAlone() {
+        assertDoesNotThrow(() -> run(() -> Thread.sleep(200), childOf(Optional.of(context("long"))), () -> {}));
     }
 
     @SuppressWarnings("NullAway") // JUnit's invocations return null, and the extension ignores the second argument.

@@ -76,9 +76,15 @@ final class OverloadBench implements Benchmark {
     }
 
     private long capacity(Duration duration) throws InterruptedException, ExecutionException, TimeoutException {
-        return new Latencies<AppendLog.Total>()
-                .measure(run.client(), writes, IN_FLIGHT, Latencies.lasting(duration))
-                .perSecond();
+        Latencies<AppendLog.Total> latencies = new Latencies<>();
+        Latencies.Action measuring = () -> {
+            Latencies.lasting(duration).run();
+            // On a slow machine, a short phase would end before the first reply.
+            while (latencies.acknowledged() + latencies.failed() < IN_FLIGHT) {
+                TimeUnit.MILLISECONDS.sleep(10);
+            }
+        };
+        return latencies.measure(run.client(), writes, IN_FLIGHT, measuring).perSecond();
     }
 
     /** Sends at a fixed rate, and returns the peak memory use of any node. */

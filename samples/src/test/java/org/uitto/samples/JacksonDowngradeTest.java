@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -157,8 +158,9 @@ class JacksonDowngradeTest {
         if (running != null) {
             running.stop();
         }
+        int ownPort = Objects.requireNonNull(ports.get(node));
         StringBuilder settings =
-                new StringBuilder(PaymentNode.settings(ports.get(node)) + """
+                new StringBuilder(PaymentNode.settings(ownPort) + """
                 payment.event = "shop.Receipt"
                 pekko.actor.serialization-bindings."shop.Receipt" = jackson-json
                 uitto { node = %s, data-directory = "%s" }

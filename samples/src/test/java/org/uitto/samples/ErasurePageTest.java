@@ -105,6 +105,12 @@ class ErasurePageTest {
             assertFalse(isInAnyFile("Private"));
             assertTrue(isInAnyFile("Hidden"));
 
+            move(node, "ben", "3 Secret Street");
+            assertRuns(node, 0, "does not cover data that was stored under this id after", "erase", "Customer", "ben");
+            assertTrue(isInAnyFile("Secret"));
+            assertRuns(node, 0, "is erased from the disks", "erase", "Customer", "ben", "--yes");
+            assertFalse(isInAnyFile("Secret"));
+
             assertTrue(eraseAnna(node.system()).toCompletableFuture().join().isComplete());
             assertFalse(isInAnyFile("Hidden"));
             assertRuns(node, 1, "Did you mean", "erase", "Costumer", "ben");

@@ -116,6 +116,10 @@ public final class EraseCommand extends ClusterCommand {
                 printText(pending);
                 printText("To get the time, run this command again without --yes.");
             }
+            if (!yes) {
+                printText("This does not cover data that was stored under this id after the erasure."
+                        + " To erase that too, run this command with --yes.");
+            }
             return ExitCode.OK;
         } else if (status.isErased()) {
             printJson("under-way", status, "");

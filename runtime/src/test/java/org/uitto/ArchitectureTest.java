@@ -64,6 +64,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.session.CommandTimestampReader;
+import org.uitto.replicated.internal.state.RemovedFields;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
 /** Enforces the package dependencies that docs/internals/architecture.md describes, for persistence and runtime. */
@@ -290,7 +291,7 @@ class ArchitectureTest {
                 .forEach(rule -> rule.check(all));
     }
 
-    /** The exceptions are the contract of a state machine, what entities implement it with, the pages in backups, and tracing. */
+    /** The exceptions are the contract of a state machine, what entities implement it with, the formats that backups read, and tracing. */
     @ArchTest
     static final ArchRule INTERNALS_OF_REPLICATED_ACTORS_ARE_ENCAPSULATED = noClasses()
             .that()
@@ -308,6 +309,7 @@ class ArchitectureTest {
                             PageOutline.class,
                             CommandDigest.class,
                             OfflinePurge.class,
+                            RemovedFields.class,
                             CommandTimestampReader.class,
                             HandlerRunner.class,
                             AppliedEvent.class,

@@ -15,10 +15,11 @@ import org.uitto.replicated.internal.events.CommandDigest;
  * Checksums of the latest data of a group in a chain of backups, which {@link LogComparison} compares with a replica.
  *
  * <p>Layout: the snapshot's index (varint) and checksum (4 bytes), the index of the erasure, and the index and checksum of the command. The events follow to the end, each with the distance
- * from the previous index. No bytes stand for {@link #NONE}. Before protocol version 6 it is not stored, but computed from the chain's sections.
+ * from the previous index. The removed fields precede them, as events with index 0. No bytes stand for {@link #NONE}. Before protocol version 6 it is not stored, but computed from the chain's sections.
  *
  * @param snapshotIndex that of the chain's latest snapshot; 0 if there is none
  * @param erasureIndex an upper bound of the last erasure in that snapshot. A copy with a snapshot before this index may have erased data
+ * @param removedFields the hashes of the fields that the release of that snapshot has removed
  * @param command the last command; its index is 0 if none is known
  * @param events the last commands with events, in order. There are several, because an erasure removes some from the replicas
  */
@@ -26,21 +27,26 @@ record LogFingerprint(
         long snapshotIndex,
         int snapshotChecksum,
         long erasureIndex,
+        List<Integer> removedFields,
         CommandDigest command,
         List<CommandDigest> events) {
     static final int EVENT_COUNT = 32;
-    static final LogFingerprint NONE = new LogFingerprint(0, 0, 0, new CommandDigest(0, 0), List.of());
+    static final LogFingerprint NONE = new LogFingerprint(0, 0, 0, List.of(), new CommandDigest(0, 0), List.of());
 
     /** Stands for sections that cannot be read. */
     static final LogFingerprint UNKNOWN = NONE.withErasure(Long.MAX_VALUE);
 
     LogFingerprint withSnapshot(SnapshotInfo snapshot) {
         long index = snapshot.position().index();
-        return new LogFingerprint(index, (int) snapshot.checksum(), index, command, events);
+        return new LogFingerprint(index, (int) snapshot.checksum(), index, List.of(), command, events);
     }
 
     LogFingerprint withErasure(long index) {
-        return new LogFingerprint(snapshotIndex, snapshotChecksum, index, command, events);
+        return new LogFingerprint(snapshotIndex, snapshotChecksum, index, removedFields, command, events);
+    }
+
+    LogFingerprint withRemovedFields(List<Integer> hashes) {
+        return new LogFingerprint(snapshotIndex, snapshotChecksum, erasureIndex, hashes, command, events);
     }
 
     /** Adds what only {@code other}, of the same log, has. */
@@ -49,7 +55,8 @@ record LogFingerprint(
     }
 
     boolean hasSnapshot(Optional<SnapshotInfo> snapshot) {
-        return snapshot.map(info -> withSnapshot(info).withErasure(erasureIndex).equals(this))
+        return snapshot.map(
+                        info -> info.position().index() == snapshotIndex && (int) info.checksum() == snapshotChecksum)
                 .orElse(snapshotIndex == 0);
     }
 
@@ -68,6 +75,7 @@ record LogFingerprint(
                 snapshotIndex,
                 snapshotChecksum,
                 erasureIndex,
+                removedFields,
                 otherCommand.index() > command.index() ? otherCommand : command,
                 List.copyOf(all.subList(Math.max(0, all.size() - EVENT_COUNT), all.size())));
     }
@@ -79,6 +87,10 @@ record LogFingerprint(
         output.writeVarLong(erasureIndex, true);
         output.writeVarLong(command.index(), true);
         output.writeInt(command.checksum());
+        for (int hash : removedFields) {
+            output.writeVarLong(0, true);
+            output.writeInt(hash);
+        }
         long previous = 0;
         for (CommandDigest event : events) {
             output.writeVarLong(event.index() - previous, true);
@@ -97,11 +109,16 @@ record LogFingerprint(
         int snapshotChecksum = input.readInt();
         long erasureIndex = input.readVarLong(true);
         CommandDigest command = new CommandDigest(input.readVarLong(true), input.readInt());
+        List<Integer> removedFields = new ArrayList<>();
         List<CommandDigest> events = new ArrayList<>();
         for (long index = 0; !input.end(); ) {
             index += input.readVarLong(true);
-            events.add(new CommandDigest(index, input.readInt()));
+            if (index == 0) {
+                removedFields.add(input.readInt());
+            } else {
+                events.add(new CommandDigest(index, input.readInt()));
+            }
         }
-        return new LogFingerprint(snapshotIndex, snapshotChecksum, erasureIndex, command, events);
+        return new LogFingerprint(snapshotIndex, snapshotChecksum, erasureIndex, removedFields, command, events);
     }
 }

@@ -84,6 +84,9 @@ final class SnapshotAndLogCopier {
     /** The intact replicas that replied when the source was chosen. */
     private List<Source> intact = List.of();
 
+    /** The node whose snapshot has fields that the first source has removed. */
+    private Optional<String> moreComplete = Optional.empty();
+
     private volatile Optional<String> refusal = Optional.empty();
 
     /**
@@ -120,7 +123,9 @@ final class SnapshotAndLogCopier {
         }
         long preferredUntilNanos = platform.nanoTime() + timeout.toNanos() / 2;
         Predicate<Source> isPreferred = reply -> reply.extent().sound()
-                && preferred.equals(Optional.of(reply.extent().node()));
+                && moreComplete
+                        .or(() -> preferred)
+                        .equals(Optional.of(reply.extent().node()));
         long deadlineNanos = platform.nanoTime() + timeout.toNanos();
         while (true) {
             List<Source> replies = replies();
@@ -236,11 +241,11 @@ final class SnapshotAndLogCopier {
 
     /**
      * Writes a section with what the group's {@code earlier} ones lack. Returns false if the log was compacted or the snapshot replaced during the
-     * copy.
+     * copy, or if another replica is the better source.
      */
     boolean write(BackupWriter writer, Source source, Optional<Ending> earlier, SnapshotPolicy policy)
             throws IOException {
-        if (earlier.isEmpty()) {
+        if (earlier.isEmpty() || mayHaveMoreFields(source, earlier.get().fingerprint())) {
             return writeWithSnapshot(writer, source, SectionBase.NONE, LogFingerprint.NONE);
         }
         LogPosition last = earlier.get().last();
@@ -279,6 +284,37 @@ final class SnapshotAndLogCopier {
         return (continues && !losesErasure(source, base.orElseThrow()))
                 ? writeWithSnapshot(writer, source, base.orElseThrow(), chain)
                 : writeWithSnapshot(writer, source, SectionBase.NONE, LogFingerprint.NONE);
+    }
+
+    /** Returns whether the source may have a field that the chain's snapshot lacks, as after the rollback of a canary. No log entry has those values. */
+    private boolean mayHaveMoreFields(Source source, LogFingerprint chain) throws IOException {
+        return !chain.removedFields().isEmpty()
+                && !chain.hasSnapshot(source.snapshot())
+                && !snapshotOf(source).removedFields().orElse(List.of()).containsAll(chain.removedFields());
+    }
+
+    /** Returns whether the next attempt gets a source with some of the {@code removed} fields. The source is changed at most once. */
+    private boolean selectMoreComplete(Source source, List<Integer> removed) throws IOException {
+        if (removed.isEmpty() || moreComplete.isPresent()) {
+            return false;
+        }
+        for (Source other : intact) {
+            List<Integer> fields = other.equals(source)
+                    ? removed
+                    : snapshotOf(other).removedFields().orElse(removed);
+            if (removed.containsAll(fields) && !fields.containsAll(removed)) {
+                moreComplete = Optional.of(other.extent().node());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The result has no bytes if the source has no snapshot. */
+    private RemoteSnapshot snapshotOf(Source source) {
+        return new RemoteSnapshot(
+                source.snapshot().map(SnapshotInfo::lengthBytes).orElse(0L),
+                offset -> fetchChunk(source, source.extent().snapshot(), offset).bytes());
     }
 
     private LogComparison comparisonWith(Source source) {
@@ -349,12 +385,20 @@ final class SnapshotAndLogCopier {
             writer.record(BackupFormat.SNAPSHOT, BackupLayout.ofSnapshot(snapshot.get()));
         }
         Optional<LogPosition> last = writeEntries(writer, source, next.last(), snapshot);
-        if (last.isEmpty() || (snapshot.isPresent() && !writeSnapshot(writer, source, snapshot.get()))) {
+        RemoteSnapshot content = snapshotOf(source);
+        if (last.isEmpty() || (snapshot.isPresent() && !writeSnapshot(writer, source, snapshot.get(), content))) {
+            return false;
+        }
+        Optional<List<Integer>> removedFields = content.removedFields();
+        if (removedFields.isEmpty() || selectMoreComplete(source, removedFields.get())) {
             return false;
         }
         writer.endGroup(
                 last.get(),
-                comparisonWith(source).fingerprint(chain, next.last().index()).withErasure(erasureIndex(source)));
+                comparisonWith(source)
+                        .fingerprint(chain, next.last().index())
+                        .withErasure(erasureIndex(source))
+                        .withRemovedFields(removedFields.get()));
         writer.setEnd(header, last.get(), Optional.of(next));
         List<Source> sources =
                 Stream.concat(Stream.of(source), intact.stream()).distinct().toList();
@@ -435,14 +479,14 @@ final class SnapshotAndLogCopier {
         platform.sleep(Duration.ofNanos(Math.min(platform.nanoTime() - startNanos, MAX_PAUSE_NANOS)));
     }
 
-    private boolean writeSnapshot(BackupWriter writer, Source source, SnapshotInfo snapshot) throws IOException {
-        byte[] name = BackupLayout.ofSnapshot(snapshot);
+    private boolean writeSnapshot(BackupWriter writer, Source source, SnapshotInfo snapshot, RemoteSnapshot content)
+            throws IOException {
         ManifestPrefix prefix = new ManifestPrefix();
         long offset = 0;
         long throttleUntilNanos = platform.nanoTime() + THROTTLE_DURATION_NANOS;
         while (offset < snapshot.lengthBytes()) {
             long startNanos = platform.nanoTime();
-            byte[] bytes = fetchChunk(source, name, offset).bytes();
+            byte[] bytes = content.fetch(offset);
             if (bytes.length == 0) {
                 return false;
             }

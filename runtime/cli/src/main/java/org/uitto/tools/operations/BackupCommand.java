@@ -136,7 +136,7 @@ public final class BackupCommand extends ClusterCommand {
                             each -> format.printText(
                                     out,
                                     each
-                                            + ": wrote a full backup, because its log no longer reaches back to the base backup."));
+                                            + ": wrote a full backup, because its log no longer reaches back to the base backup, or the base may lack a field of its state."));
             format.printText(out, BackupText.written(name, report));
             report.silent()
                     .forEach(contact -> err.println("The node at " + contact

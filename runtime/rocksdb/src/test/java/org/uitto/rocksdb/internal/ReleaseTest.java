@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,6 +38,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.backup.BackupChain;
+import org.uitto.backup.BackupReport;
+import org.uitto.backup.Backups;
+import org.uitto.backup.Restore;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityErasure;
@@ -168,6 +173,7 @@ class ReleaseTest {
     private int protocolVersion = ProtocolVersion.SIXTH;
     private boolean hasSingleActor;
     private boolean isDurableState;
+    private int backupCount;
 
     @TempDir
     private Path folder = Path.of("");
@@ -630,6 +636,80 @@ class ReleaseTest {
         assertEquals(new Credit(1, 7).toString(), grant("anna", 7));
     }
 
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"5, heap", "6, disk"})
+    void aBackupDuringARolloutHasTheFieldThatTheCanaryHasRemoved(int version, String kind) throws IOException {
+        protocolVersion = version;
+        store = kind;
+        startWithCredit(500, "a", "b");
+        deploy("b", Release.DROPPED);
+        lead("a"); // A backup prefers the follower.
+        awaitCurrentSnapshot("b");
+
+        restore(backUp(Optional.empty()));
+
+        assertCredit(500);
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void aBackupAfterARollbackDoesNotContinueASnapshotWithoutTheField(String kind) throws IOException {
+        store = kind;
+        startWithCredit(500, "a", "b", "c");
+        for (int i = 0; i < 1_500; i++) { // On the heap, the snapshot then has several chunks.
+            grant(i + "x".repeat(200), 1);
+        }
+        List<String> updated = List.of("a", "b");
+        updated.forEach(node -> deploy(node, Release.DROPPED));
+        lead("a");
+        updated.forEach(this::awaitCurrentSnapshot);
+        system("c").terminate();
+        await(system("c").getWhenTerminated());
+        BackupReport base = backUp(Optional.empty());
+
+        deploy("c", Release.CREDIT);
+        lead("c");
+        updated.forEach(node -> deploy(node, Release.CREDIT));
+        grant("ben", 7);
+        restore(backUp(Optional.of(base.file())));
+
+        assertCredit(500);
+        assertEquals(new Credit(1, 7).toString(), grant("ben", READ));
+    }
+
+    @Tag("thorough")
+    @Test
+    void backupsStayIncrementalWhileAFieldStaysRemoved() {
+        startWithCredit(500, "a");
+        deploy("a", Release.DROPPED);
+        awaitCurrentSnapshot("a");
+        grant("ben", 0);
+        BackupReport base = backUp(Optional.empty());
+        grant("ben", 0);
+        awaitCurrentSnapshot("a");
+
+        assertEquals(List.of(), backUp(Optional.of(base.file())).wholeAgain());
+    }
+
+    private BackupReport backUp(Optional<Path> since) {
+        Path file = folder.resolve(++backupCount + ".uitto");
+        return await(operations("a")
+                .backups()
+                .make(new Backups.Wanted(List.of(KEY.group()), file, since, Duration.ofSeconds(5))));
+    }
+
+    /** Replaces the cluster by a single node with the data of {@code backup}. */
+    private void restore(BackupReport backup) throws IOException {
+        stop();
+        running.clear();
+        addresses.keySet().retainAll(List.of("a"));
+        folder = folder.resolve("restored");
+        Restore.to(configOf("a", Release.CREDIT), BackupChain.endingWith(backup.file()));
+        deploy("a", Release.CREDIT);
+    }
+
     private void startWithCredit(long credit, String... nodes) {
         List.of(nodes).forEach(node -> addresses.put(node, "127.0.0.1:" + PortAllocator.next()));
         List.of(nodes).forEach(node -> restart(node, Release.CREDIT));
@@ -647,11 +727,7 @@ class ReleaseTest {
     }
 
     /** The comparison of replicas is off, because it would repair a state of this size in any case. */
-    private void restart(String node, Release release) {
-        if (running.containsKey(node)) {
-            system(node).terminate();
-            await(system(node).getWhenTerminated());
-        }
+    private Config configOf(String node, Release release) {
         Config config = ConfigFactory.parseString(
                 """
                 include required(classpath("uitto.conf"))
@@ -669,12 +745,15 @@ class ReleaseTest {
                 store,
                 "uitto.data-directory",
                 folder.resolve(node).toString());
-        running.put(
-                node,
-                ActorSystem.create(
-                        Behaviors.empty(),
-                        "accounts",
-                        ConfigFactory.load(ConfigFactory.parseMap(own).withFallback(config))));
+        return ConfigFactory.load(ConfigFactory.parseMap(own).withFallback(config));
+    }
+
+    private void restart(String node, Release release) {
+        if (running.containsKey(node)) {
+            system(node).terminate();
+            await(system(node).getWhenTerminated());
+        }
+        running.put(node, ActorSystem.create(Behaviors.empty(), "accounts", configOf(node, release)));
         ClusterSharding.get(system(node)).init(Entity.of(KEY, context -> behavior(release, context.getEntityId())));
         if (hasSingleActor) {
             Raft.get(system(node)).start(ReplicatedActor.of("single", () -> behavior(release, "single")));

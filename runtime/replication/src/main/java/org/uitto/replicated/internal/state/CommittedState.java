@@ -488,7 +488,7 @@ public final class CommittedState<Event, State> {
     /** Replaces the state and the sessions with those of a snapshot at {@code position}. */
     public void restore(LogPosition position, SnapshotBytes bytes) throws CodecException {
         SnapshotCodec layout = new SnapshotCodec(codec);
-        SnapshotCodec.Opened snapshot = layout.open(bytes);
+        SnapshotCodec.Opened snapshot = SnapshotCodec.open(bytes);
         restoreHeader(position, snapshot);
         state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
         try {

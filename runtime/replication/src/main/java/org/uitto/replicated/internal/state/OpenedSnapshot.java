@@ -45,7 +45,7 @@ public final class OpenedSnapshot {
             Runnable roomCheck) {
         try {
             SnapshotCodec layout = new SnapshotCodec(codec);
-            SnapshotCodec.Opened header = layout.open(bytes);
+            SnapshotCodec.Opened header = SnapshotCodec.open(bytes);
             Optional<SnapshotManifest> manifest = header.manifest();
             if (manifest.isEmpty() && !store.usesDisk()) {
                 return null;

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import com.esotericsoftware.kryo.KryoException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,7 @@ import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -62,6 +64,22 @@ public final class RemovedFields {
     /** Returns whether {@code omission} is a removed field, and not one that its writer did not know. */
     public static boolean hasNamed(Omission omission) {
         return omission.text().endsWith(CAUSE) || omission.text().endsWith(JACKSON_CAUSE);
+    }
+
+    /**
+     * Returns a hash of each removed field that a snapshot names. Backups store these hashes, so they must not change.
+     *
+     * @throws java.io.UncheckedIOException if the bytes cannot be fetched
+     */
+    public static List<Integer> hashesIn(SnapshotBytes snapshot) {
+        try {
+            return missingFrom(SnapshotCodec.open(snapshot).metadata()).stream()
+                    .filter(RemovedFields::hasNamed)
+                    .map(field -> (field.classId() + ":" + field.part()).hashCode())
+                    .toList();
+        } catch (CodecException | KryoException e) {
+            return List.of(); // The snapshot of another kind of state machine. Corruption is found by its checksum.
+        }
     }
 
     /** Returns whether this release has the field or class that a snapshot lacks. */

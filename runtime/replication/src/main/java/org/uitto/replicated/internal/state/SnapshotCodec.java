@@ -128,7 +128,7 @@ final class SnapshotCodec {
      *
      * @throws UncheckedIOException if the disk fails
      */
-    Opened open(SnapshotBytes bytes) throws CodecException {
+    static Opened open(SnapshotBytes bytes) throws CodecException {
         ManifestPrefix prefix = readPrefix(bytes);
         Input header = new Input(bytes.from(prefix.lengthBytes()), HEADER_BUFFER_BYTES);
         Sessions sessions = Sessions.read(header);

@@ -108,7 +108,7 @@ class PageBlocksTest {
                 new Step(CLI, "\"group\":\"counter\",\"node\"", runs()),
                 new Step(CLI, "groups --json", runs()),
                 new Step(MONITORING, "config/uitto top", runs()),
-                new Step(MEMBERSHIP, "7353 does not respond", after(() -> checkout.kill("c"), 1)),
+                new Step(MEMBERSHIP, "$ config/uitto status", after(() -> checkout.kill("c"), 1)),
                 new Step(MEMBERSHIP, "members replace all c=d", after(() -> startNode("d"))),
                 new Step(MEMBERSHIP_REFERENCE, "--wait 3", after(PageBlocksTest::forgetC, 1)),
                 new Step(MEMBERSHIP_REFERENCE, "members remove counter a", after(PageBlocksTest::loseB, 1)),

@@ -10,6 +10,9 @@ import org.uitto.tls.internal.Expiry;
 final class HandshakeFailure {
     private static final String ALERT = "Received fatal alert: ";
 
+    /** How the JDK reports the two bytes of an alert that the peer sent before it had the keys of the handshake. */
+    private static final String UNENCRYPTED_ALERT = "AEAD cipher fragment (2)";
+
     private HandshakeFailure() {}
 
     /**
@@ -29,10 +32,12 @@ final class HandshakeFailure {
         String text = String.valueOf(reason.getMessage());
         if (text.toLowerCase(Locale.ROOT).contains("empty client certificate chain")) {
             return "it presented no certificate, or has none from a CA that is trusted here";
-        } else if (!text.startsWith(ALERT)) {
+        } else if (text.contains(UNENCRYPTED_ALERT)) {
+            return "it cancelled the TLS handshake, which is harmless if one of the two processes was stopping";
+        } else if (!text.contains(ALERT)) {
             return "the TLS handshake failed: " + text;
         }
-        String alert = text.substring(ALERT.length());
+        String alert = text.substring(text.indexOf(ALERT) + ALERT.length()); // JDK 25 adds a prefix.
         return alert.contains("certificate") || alert.equals("unknown_ca")
                 ? "it does not accept the certificate of this process (" + alert + "), " + diagnoseOwnCertificate(own)
                 : "it aborted the TLS handshake (" + alert

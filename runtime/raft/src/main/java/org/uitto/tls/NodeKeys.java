@@ -57,6 +57,7 @@ public final class NodeKeys implements SSLEngineProvider {
         this.log = logOf(system);
         this.certificates = Certificates.of(system);
         system.scheduler().scheduleWithFixedDelay(Duration.ZERO, RELOAD_INTERVAL, this::engines, blocking());
+        ConnectionCloser.start((ExtendedActorSystem) system);
     }
 
     static MarkerLoggingAdapter logOf(ActorSystem system) {

@@ -56,7 +56,7 @@ final class BackupReader {
         default void chunk(byte[] bytes) throws IOException {}
 
         /** Precedes {@link #endOfGroup}. */
-        default void fingerprint(LogFingerprint beforeEntries) {}
+        default void fingerprint(LogFingerprint beforeEntries) throws IOException {}
 
         default void endOfGroup(LogPosition last) throws IOException {}
 

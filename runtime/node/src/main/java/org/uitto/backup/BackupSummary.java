@@ -147,6 +147,10 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
 
         private @Nullable GroupSectionHeader group;
         private @Nullable SnapshotInfo snapshot;
+
+        /** Only for a section that does not store its fingerprint. */
+        private @Nullable StreamedSnapshot content;
+
         private CRC32C sum = new CRC32C();
         private ManifestPrefix prefix = new ManifestPrefix();
         private long chunkBytes;
@@ -213,7 +217,10 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         }
 
         @Override
-        public void fingerprint(LogFingerprint beforeEntries) {
+        public void fingerprint(LogFingerprint beforeEntries) throws IOException {
+            if (content != null) {
+                fingerprint = fingerprint.withRemovedFields(content.removedFields());
+            }
             fingerprint = beforeEntries.equals(LogFingerprint.NONE)
                     ? fingerprint
                     : beforeEntries.with(fingerprint.command(), fingerprint.events());
@@ -229,6 +236,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
             group = found;
             fingerprint = LogFingerprint.NONE;
             snapshot = null;
+            content = null;
             sum = new CRC32C();
             prefix = new ManifestPrefix();
             chunkBytes = 0;
@@ -254,13 +262,19 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         public void snapshot(SnapshotInfo info) {
             check(snapshot == null && entryCount == 0, "a snapshot record is misplaced");
             snapshot = info;
+            if (group != null && group.configuration().version() < ProtocolVersion.SIXTH) {
+                content = new StreamedSnapshot(info.lengthBytes());
+            }
             fingerprint = fingerprint.withSnapshot(info);
             base = base.map(known -> known.withSnapshot(info.position()));
             last = base.map(SectionBase::last).orElse(info.position());
         }
 
         @Override
-        public void chunk(byte[] bytes) {
+        public void chunk(byte[] bytes) throws IOException {
+            if (content != null) {
+                content.add(bytes);
+            }
             sum.update(bytes);
             prefix.add(ByteString.fromArrayUnsafe(bytes));
             chunkBytes += bytes.length;

@@ -654,8 +654,9 @@ class ReleaseTest {
 
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(strings = {"heap", "disk"})
-    void aBackupAfterARollbackDoesNotContinueASnapshotWithoutTheField(String kind) throws IOException {
+    @CsvSource({"5, heap", "5, disk", "6, heap", "6, disk"})
+    void aBackupAfterARollbackDoesNotContinueASnapshotWithoutTheField(int version, String kind) throws IOException {
+        protocolVersion = version;
         store = kind;
         startWithCredit(500, "a", "b", "c");
         for (int i = 0; i < 1_500; i++) { // On the heap, the snapshot then has several chunks.
@@ -680,8 +681,10 @@ class ReleaseTest {
     }
 
     @Tag("thorough")
-    @Test
-    void backupsStayIncrementalWhileAFieldStaysRemoved() {
+    @ParameterizedTest
+    @ValueSource(ints = {5, 6})
+    void backupsStayIncrementalWhileAFieldStaysRemoved(int version) {
+        protocolVersion = version;
         startWithCredit(500, "a");
         deploy("a", Release.DROPPED);
         awaitCurrentSnapshot("a");

@@ -668,7 +668,10 @@ class ReleaseTest {
         updated.forEach(this::awaitCurrentSnapshot);
         system("c").terminate();
         await(system("c").getWhenTerminated());
-        BackupReport base = backUp(Optional.empty());
+        BackupReport full = backUp(Optional.empty());
+        grant("cleo", 0); // Below version 6, only a command in the chain shows that a replica has the same log.
+        BackupReport base = backUp(Optional.of(full.file()));
+        assertEquals(List.of(), base.wholeAgain());
 
         deploy("c", Release.CREDIT);
         lead("c");

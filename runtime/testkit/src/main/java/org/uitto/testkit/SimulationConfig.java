@@ -3,10 +3,13 @@ package org.uitto.testkit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.net.URL;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -17,6 +20,7 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public final class SimulationConfig {
+    private static final String LIBRARY_EXTENSIONS = "pekko.library-extensions";
     private static final ClassLoader PARENT = SimulationConfig.class.getClassLoader();
     private static final Config SIMULATION = ConfigFactory.parseResources(PARENT, "uitto-simulation.conf");
 
@@ -42,7 +46,15 @@ public final class SimulationConfig {
     public static SimulationConfig of(Config overrides) {
         Config config =
                 overrides.withFallback(SIMULATION).withFallback(REFERENCE).resolve(ConfigResolveOptions.defaults());
-        return new SimulationConfig(config, new LeanLoader(PARENT));
+        return new SimulationConfig(withOrderedExtensions(config), new LeanLoader(PARENT));
+    }
+
+    /** Extensions start actors, so their order affects the run. Pekko lists them in the order of the class path. */
+    private static Config withOrderedExtensions(Config config) {
+        List<String> extensions = config.getStringList(LIBRARY_EXTENSIONS).stream()
+                .sorted(Comparator.reverseOrder())
+                .toList();
+        return config.withValue(LIBRARY_EXTENSIONS, ConfigValueFactory.fromIterable(extensions));
     }
 
     /** Returns this configuration for an application whose classes come from {@code classes}. */

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.Props;
@@ -205,6 +208,24 @@ class WorldTest {
     @Test
     void seedsTheRandomNumbersOfItsThread() {
         assertTrue(RandomSeeder.isSettable());
+    }
+
+    @Test
+    void runsTheSameWithAnyOrderOfTheClassPath() {
+        List<String> extensions =
+                new ArrayList<>(SimulationConfig.defaults().config().getStringList("pekko.library-extensions"));
+        long expected = traceOfBoot(extensions);
+
+        Collections.reverse(extensions);
+
+        assertEquals(expected, traceOfBoot(extensions));
+    }
+
+    private static long traceOfBoot(List<String> extensions) {
+        World own = World.ofSeed(152);
+        own.boot(SimulationConfig.of(ConfigFactory.parseMap(Map.of("pekko.library-extensions", extensions))));
+        own.runFor(SECOND);
+        return own.trace().hash();
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Operations;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
@@ -21,6 +22,7 @@ import org.uitto.balance.BalanceGoal;
 import org.uitto.balance.Balancing;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.history.EventPage;
 import org.uitto.laboratory.internal.Folders;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -30,7 +32,9 @@ import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.testkit.internal.cluster.ObservedReplica;
 import org.uitto.testkit.internal.cluster.PendingWork;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
@@ -189,6 +193,47 @@ public final class OperatorCommands {
                                             .isPresent());
                 },
                 () -> contacts.stream().map(node -> status(node, group)).toList());
+    }
+
+    /** Waits until every member of every group has copied all events of that group. A new member copies the older ones in the background. */
+    public void awaitEventHistories() {
+        for (String group : groups()) {
+            long lastIndex = cluster.retry(
+                    "The commit index cannot be read",
+                    () -> process().process().raft().eventPages(group).committedIndex());
+            for (NodeId node : configurationOf(group).members().keySet()) {
+                cluster.await(
+                        "A member did not copy the retained events",
+                        () -> hasEventsUpTo(lastIndex, node, group),
+                        () -> node + " in " + group);
+            }
+        }
+    }
+
+    private boolean hasEventsUpTo(long lastIndex, NodeId node, String group) {
+        for (long next = 1; next <= lastIndex; ) {
+            long index = next;
+            Optional<EventPage> page = eventPage(node, group, index)
+                    .filter(found -> found.firstIndex() <= index && found.lastIndex() >= index);
+            if (page.isEmpty()) {
+                return false;
+            }
+            next = page.get().lastIndex() + 1;
+        }
+        return true;
+    }
+
+    /** Returns a replica's own page from {@code index} on, or its oldest later one; empty if it does not reply. */
+    private Optional<EventPage> eventPage(NodeId node, String group, long index) {
+        ActorSystem<?> system = cluster.systemOf(node).system();
+        return cluster.replicaOf(node, new GroupId(group))
+                .flatMap(ObservedReplica::ref)
+                .flatMap(replica -> cluster.join(AskPattern.<ReplicaInput, EventPage>ask(
+                                replica,
+                                replyTo -> new ReplicaInput.GetEvents(index, replyTo),
+                                REPLY_TIMEOUT,
+                                system.scheduler())
+                        .handle((page, timeout) -> Optional.ofNullable(page))));
     }
 
     /** Splits the group that owns {@code slice}, unless it starts there. Returns the group that does. */

@@ -221,9 +221,12 @@ public final class ProgramWorkload implements Workload {
         }
     }
 
-    /** A wrong clock lets keys expire. The model cannot explain the events of a leader whose state is corrupt. */
+    /** A wrong clock lets keys expire. The model needs the events of a recovery's survivors, and cannot explain those of a leader whose state is corrupt. */
     @Override
     public boolean prepare(OperatorAction action) {
+        if (action == OperatorAction.RECOVER) {
+            cluster.commands().awaitEventHistories();
+        }
         hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
         client.usesKeys = action != OperatorAction.CLOCK_JUMP;
         boolean splits = action == OperatorAction.SPLIT || action == OperatorAction.MIXED;
@@ -269,6 +272,7 @@ public final class ProgramWorkload implements Workload {
     @Override
     public void beforeMissedSplits() {
         settle();
+        cluster.commands().awaitEventHistories();
     }
 
     @Override

@@ -78,6 +78,12 @@ class ProgramSimulationTest {
                         .containsKey(action.name())));
     }
 
+    @Tag("thorough")
+    @Test
+    void aNewLearnerHasTheOldEventsBeforeItsVotersAreLost() {
+        assertTrue(run(152, 152).contains("MIXED: RECOVER"));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

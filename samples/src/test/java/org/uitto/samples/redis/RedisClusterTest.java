@@ -198,7 +198,14 @@ class RedisClusterTest {
                         .enablePeriodicRefresh(Duration.ofSeconds(1))
                         .build())
                 .build());
+        LocalCluster.NODES.forEach(this::awaitLeader);
         try (var connection = client.connect()) {
+            // Lettuce holds commands while it reconnects, but fails one whose node is down at the first attempt to
+            // connect.
+            for (String node : LocalCluster.NODES) {
+                connection.getConnection(
+                        addressOf(node).getHost(), addressOf(node).getPort());
+            }
             RedisAdvancedClusterCommands<String, String> commands = connection.sync();
             assertEquals("OK", commands.set("lock", "mine", SetArgs.Builder.nx().px(600_000)));
             for (int i = 0; i < WRITES; i++) {

@@ -2,6 +2,7 @@ package org.uitto.laboratory.chaos;
 
 import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.File;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.awaitility.core.ConditionTimeoutException;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityGroup;
@@ -141,11 +143,15 @@ final class DiskStoreCluster implements AutoCloseable {
     }
 
     void await(String what, Callable<Boolean> condition) {
-        waitAtMost(TIMEOUT)
-                .alias(what)
-                .pollInterval(Duration.ofMillis(100))
-                .ignoreExceptionsInstanceOf(Exception.class)
-                .until(condition);
+        try {
+            waitAtMost(TIMEOUT)
+                    .alias(what)
+                    .pollInterval(Duration.ofMillis(100))
+                    .ignoreExceptionsInstanceOf(Exception.class)
+                    .until(condition);
+        } catch (ConditionTimeoutException e) {
+            fail(e.getMessage() + "\n" + nodes.lastOutput(), e);
+        }
     }
 
     @Override

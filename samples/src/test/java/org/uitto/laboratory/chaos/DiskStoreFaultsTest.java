@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -134,11 +135,11 @@ class DiskStoreFaultsTest {
         List<EntityGroup> groups = cluster.groups();
         EntityGroup widest =
                 Collections.max(groups, Comparator.comparing(group -> group.maxSlice() - group.minSlice()));
-        Supplier<CompletionStage<EntityGroup>> split = () -> EntitySplitting.of(cluster.client)
-                .split(TextEntity.KEY, (widest.minSlice() + widest.maxSlice() + 1) / 2, TIMEOUT);
+        Function<Duration, CompletionStage<EntityGroup>> split = timeout -> EntitySplitting.of(cluster.client)
+                .split(TextEntity.KEY, (widest.minSlice() + widest.maxSlice() + 1) / 2, timeout);
         cluster.nodes.start(node);
         if (phase == Phase.SPLIT) {
-            var unused = split.get();
+            var unused = split.apply(TIMEOUT);
         }
         waitAtMost(TIMEOUT)
                 .alias(phase.name())
@@ -148,7 +149,12 @@ class DiskStoreFaultsTest {
         cluster.nodes.kill(node);
         cluster.nodes.start(node);
         if (phase == Phase.SPLIT) {
-            cluster.await("the split completes", () -> Run.join(split.get()).maxSlice() == widest.maxSlice());
+            cluster.await(
+                    node + " has started", () -> cluster.run.statuses().of(node).isPresent());
+            // An attempt that times out names the split's phase, and becomes the cause if this wait fails.
+            cluster.await(
+                    "the split completes",
+                    () -> Run.join(split.apply(Duration.ofSeconds(10))).maxSlice() == widest.maxSlice());
         }
     }
 

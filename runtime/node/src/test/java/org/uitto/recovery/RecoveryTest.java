@@ -33,22 +33,24 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 
-/** Tests recovery after three of five nodes were declared permanently lost, and then return. */
+/** Tests recovery after most of five nodes were declared permanently lost. */
 @Tag("thorough")
 @Timeout(180)
 class RecoveryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
+    private static final String ADDED = "f";
     private static final String NAME = "one";
 
     @TempDir
     private Path folder = Path.of("");
 
     private final LoopbackCluster cluster = new LoopbackCluster(
-            ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + """
+                    ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + """
                     uitto.log.snapshot-store = "uitto.snapshot-store"
                     uitto.proxy.give-up-after = 60 s
-                    """), NODES.toArray(String[]::new));
+                    """), "a", "b", "c", "d", "e", ADDED)
+            .withJoining(ADDED);
 
     private void start(String node) {
         start(node, node);
@@ -148,16 +150,45 @@ class RecoveryTest {
 
             cluster.stop("c");
             start("c", "c-anew");
-            for (String node : List.of("c", "d")) {
-                MembershipOutcome added = joined(Raft.get(client)
-                        .operations()
-                        .changeMembers(
-                                NAME,
-                                MembershipChange.NONE.adding(new NodeId(node), Member.at(cluster.contact(node))),
-                                TIMEOUT));
-                assertEquals(MembershipOutcome.Result.DONE, added.result(), added::toString);
-            }
+            add(client, "c");
+            add(client, "d");
             assertEquals(8, ask(client, replyTo -> new Counter.Increment(1, replyTo)));
         }
+    }
+
+    @Test
+    void aSurvivorJoinsOneThatWasAddedWhileItWasDown() throws Exception {
+        try (cluster) {
+            NODES.forEach(this::start);
+            ActorSystem<Void> client = cluster.startClient("client");
+            ask(client, replyTo -> new Counter.Increment(5, replyTo));
+            awaitFullyReplicated(client);
+            cluster.stop("b");
+            start(ADDED);
+            add(client, ADDED);
+            ask(client, replyTo -> new Counter.Increment(1, replyTo));
+            long written = status(client, "a").lastLog().index();
+            awaitStatus(client, ADDED, status -> status.log().commitIndex() >= written);
+            List.of("a", "c", "d", "e").forEach(cluster::stop);
+            start("b");
+
+            ActorSystem<Void> operator = cluster.system(ADDED); // Neither b nor the client's settings know this node.
+            RecoveryPlan plan = plan(operator, String::isEmpty, "a", "c", "d", "e");
+            RecoveryOutcome outcome =
+                    joined(Raft.get(operator).operations().recovery().carryOut(plan, TIMEOUT));
+
+            assertEquals(new RecoveryOutcome(RecoveryOutcome.Result.DONE, ""), outcome);
+            assertEquals(7, ask(cluster.system("b"), replyTo -> new Counter.Increment(1, replyTo)));
+        }
+    }
+
+    private void add(ActorSystem<?> client, String node) throws Exception {
+        MembershipOutcome added = joined(Raft.get(client)
+                .operations()
+                .changeMembers(
+                        NAME,
+                        MembershipChange.NONE.adding(new NodeId(node), Member.at(cluster.contact(node))),
+                        TIMEOUT));
+        assertEquals(MembershipOutcome.Result.DONE, added.result(), added::toString);
     }
 }

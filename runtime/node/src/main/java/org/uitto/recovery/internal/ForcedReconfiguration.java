@@ -55,10 +55,10 @@ record ForcedReconfiguration(Recovered current, NodeId self, Platform platform) 
             throw new IllegalStateException("The log of " + self + " now ends with entry " + log.last() + ", not with "
                     + expected + ": it has changed since the plan was made. Plan the recovery again");
         }
-        StorageId storage = StorageId.drawn(platform.randomLong());
         GroupIdentity successor = identity()
                 .map(former -> former.successor(platform.randomLong()))
                 .orElseGet(() -> GroupIdentity.fromRandom(platform.randomLong()));
+        StorageId storage = newStorageIn(successor);
         SortedMap<NodeId, Member> members = new TreeMap<>();
         survivors.forEach((node, contact) -> members.put(node, Member.at(contact)));
         int version =
@@ -98,6 +98,15 @@ record ForcedReconfiguration(Recovered current, NodeId self, Platform platform) 
         return successor;
     }
 
+    /** Returns a survivor's new storage id. It is derived like a successor's identity, so that {@link #isNewStorageIn} recognizes it. */
+    private StorageId newStorageIn(GroupIdentity recovered) {
+        return new StorageId(recovered.successor(platform.randomLong()).value());
+    }
+
+    private static boolean isNewStorageIn(GroupIdentity recovered, StorageId storage) {
+        return new GroupIdentity(storage.value()).succeeds(recovered);
+    }
+
     /** Returns the storage ids of the former members. The survivors get new ones, so theirs are included. */
     private Set<StorageId> formerStorages() {
         Set<StorageId> former = current.log()
@@ -114,11 +123,13 @@ record ForcedReconfiguration(Recovered current, NodeId self, Platform platform) 
     }
 
     /**
-     * Omits a storage that this node knows only from a peer's hello while its log names another one for that peer. It
-     * may be the new storage of the survivor that has already recovered, which must not be fenced.
+     * Omits the new storages of the survivors that have already recovered, which this node may know from their hellos. Fencing one would halt it.
+     *
+     * <p>Releases up to 0.5 choose ids that cannot be recognized. An announced storage is therefore also omitted if the log names another one for that peer.
      */
-    private Set<StorageId> formerStoragesOfJoiner() {
+    private Set<StorageId> formerStoragesOfJoiner(GroupIdentity successor) {
         Set<StorageId> former = formerStorages();
+        former.removeIf(storage -> isNewStorageIn(successor, storage));
         current.storage().peers().forEach((peer, announced) -> {
             List<StorageId> named = current.log()
                     .configurations()
@@ -181,9 +192,9 @@ record ForcedReconfiguration(Recovered current, NodeId self, Platform platform) 
         disk.accept(List.of(
                 new LogDiscarded(),
                 new TermAndVoteSaved(TermAndVote.INITIAL),
-                new StorageSaved(StorageRecord.initial(StorageId.drawn(platform.randomLong()))
+                new StorageSaved(StorageRecord.initial(newStorageIn(successor))
                         .withGroup(successor)
-                        .withFenced(formerStoragesOfJoiner()))));
+                        .withFenced(formerStoragesOfJoiner(successor)))));
         return successor;
     }
 }

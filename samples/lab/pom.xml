@@ -94,6 +94,8 @@
       <id>long</id>
       <properties>
         <tests.jit-level>4</tests.jit-level>
+        <!-- A search has a fixed number of seeds, which take 20 minutes or more on a slow or busy machine. -->
+        <tests.patience>60m</tests.patience>
       </properties>
     </profile>
   </profiles>

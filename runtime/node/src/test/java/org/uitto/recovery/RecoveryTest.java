@@ -83,14 +83,23 @@ class RecoveryTest {
         waitAtMost(TIMEOUT).alias("the status of " + node).until(() -> status(client, node), wanted);
     }
 
-    /** Waits until every node has all entries and knows that they are committed, so that any of them can be lost. */
-    private void awaitFullyReplicated(ActorSystem<?> client) throws Exception {
+    /** Starts the initial members, and returns a client that has written the value 5 to all of them. */
+    private ActorSystem<Void> startAndWriteFive() throws Exception {
+        NODES.forEach(this::start);
+        ActorSystem<Void> client = cluster.startClient("client");
+        ask(client, replyTo -> new Counter.Increment(5, replyTo));
+        awaitFullyReplicated(client, NODES);
+        return client;
+    }
+
+    /** Waits until {@code nodes} have all entries and know that they are committed, so that any of them can be lost. */
+    private void awaitFullyReplicated(ActorSystem<?> client, List<String> nodes) throws Exception {
         long last = 0;
-        for (String node : NODES) {
+        for (String node : nodes) {
             last = Math.max(last, status(client, node).lastLog().index());
         }
         long written = last;
-        for (String node : NODES) {
+        for (String node : nodes) {
             awaitStatus(client, node, status -> status.log().commitIndex() >= written);
         }
     }
@@ -115,16 +124,14 @@ class RecoveryTest {
     @Test
     void survivorsContinueAndReturningLostNodesHalt() throws Exception {
         try (cluster) {
-            NODES.forEach(this::start);
-            ActorSystem<Void> client = cluster.startClient("client");
-            ask(client, replyTo -> new Counter.Increment(5, replyTo));
+            ActorSystem<Void> client = startAndWriteFive();
             assertEquals(
                     MembershipOutcome.Result.DONE,
                     joined(Raft.get(client)
                                     .operations()
                                     .changeMembers(NAME, MembershipChange.NONE.agreeingOn(2), TIMEOUT))
                             .result());
-            awaitFullyReplicated(client);
+            awaitFullyReplicated(client, NODES);
             assertObstacle("nothing is lost", client, "c");
             List.of("c", "d", "e").forEach(cluster::stop);
 
@@ -159,16 +166,12 @@ class RecoveryTest {
     @Test
     void aSurvivorJoinsOneThatWasAddedWhileItWasDown() throws Exception {
         try (cluster) {
-            NODES.forEach(this::start);
-            ActorSystem<Void> client = cluster.startClient("client");
-            ask(client, replyTo -> new Counter.Increment(5, replyTo));
-            awaitFullyReplicated(client);
+            ActorSystem<Void> client = startAndWriteFive();
             cluster.stop("b");
             start(ADDED);
             add(client, ADDED);
             ask(client, replyTo -> new Counter.Increment(1, replyTo));
-            long written = status(client, "a").lastLog().index();
-            awaitStatus(client, ADDED, status -> status.log().commitIndex() >= written);
+            awaitFullyReplicated(client, List.of("a", "c", "d", "e", ADDED));
             List.of("a", "c", "d", "e").forEach(cluster::stop);
             start("b");
 

@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
@@ -83,6 +82,8 @@ final class ProxyHarness implements AutoCloseable {
 
     private final Map<String, ActorRef<ReplicaInput>> replicas = new LinkedHashMap<>();
     private final Map<String, BlockingQueue<ReplicaInput>> received = new LinkedHashMap<>();
+    private final List<ActorRef<Object>> actors = new ArrayList<>();
+    private final AtomicLong processedCount = new AtomicLong();
     private volatile long sessionOnOffer = 70;
     private final AtomicLong nowNanos =
             new AtomicLong(-7_000_000_000L); // The origin is arbitrary, and may be negative.
@@ -119,12 +120,18 @@ final class ProxyHarness implements AutoCloseable {
             }
         };
         ProxySetup setup = new ProxySetup("words", locator, SETTINGS, nowNanos::get, new ProxyLimits(nowNanos::get));
-        this.proxy = kit.spawn(Behaviors.intercept(Fence::new, Proxy.create(setup)));
+        this.proxy = spawn(Proxy.create(setup));
         this.inbox = proxy.unsafeUpcast().narrow();
     }
 
-    /** Intercepts {@link Passed}, so that the proxy never sees it. */
-    private static final class Fence extends BehaviorInterceptor<Object, Object> {
+    private ActorRef<Object> spawn(Behavior<Object> behavior) {
+        ActorRef<Object> actor = kit.spawn(Behaviors.intercept(Fence::new, behavior));
+        actors.add(actor);
+        return actor;
+    }
+
+    /** Intercepts {@link Passed}, so that the actor never sees it, and counts all other messages. */
+    private final class Fence extends BehaviorInterceptor<Object, Object> {
         Fence() {
             super(Object.class);
         }
@@ -136,16 +143,26 @@ final class ProxyHarness implements AutoCloseable {
                 passed.done().countDown();
                 return Behaviors.same();
             }
-            return target.apply(context, message);
+            Behavior<Object> next = target.apply(context, message);
+            processedCount.incrementAndGet();
+            return next;
         }
     }
 
     private record Passed(CountDownLatch done) {}
 
-    /** Waits until the proxy has processed all earlier messages. */
+    /** Waits until the proxy and the replicas have processed all earlier messages, and all that those have caused. */
     void awaitProcessed() {
-        CountDownLatch done = new CountDownLatch(1);
-        proxy.tell(new Passed(done));
+        long before;
+        do {
+            before = processedCount.get();
+            awaitQueuedMessages();
+        } while (processedCount.get() != before);
+    }
+
+    private void awaitQueuedMessages() {
+        CountDownLatch done = new CountDownLatch(actors.size());
+        actors.forEach(actor -> actor.tell(new Passed(done)));
         try {
             assertTrue(done.await(60, TimeUnit.SECONDS));
         } catch (InterruptedException e) {
@@ -161,7 +178,7 @@ final class ProxyHarness implements AutoCloseable {
     private void addReplica(String contact) {
         BlockingQueue<ReplicaInput> inputs = new LinkedBlockingQueue<>();
         received.put(contact, inputs);
-        replicas.put(contact, kit.spawn(Behaviors.receiveMessage(input -> {
+        ActorRef<Object> replica = spawn(Behaviors.receiveMessage(input -> {
             if (input instanceof OpenSession request) {
                 request.proxy()
                         .tell(
@@ -169,10 +186,11 @@ final class ProxyHarness implements AutoCloseable {
                                         ? new LeaderInfo(1, Optional.empty(), List.of())
                                         : new SessionOpened(sessionOnOffer));
             } else {
-                inputs.add(input);
+                inputs.add((ReplicaInput) input);
             }
             return Behaviors.same();
-        })));
+        }));
+        replicas.put(contact, replica.narrow());
     }
 
     /** Sets the session id that is returned for later requests. */
@@ -323,8 +341,6 @@ final class ProxyHarness implements AutoCloseable {
     /** Asserts that no commands have reached {@code contact}. */
     void assertNothingSentTo(String contact) {
         awaitProcessed();
-        TestProbe<Object> moment = kit.createTestProbe();
-        moment.expectNoMessage(Duration.ofMillis(20));
         assertFalse(receivedAt(contact).stream().anyMatch(CommandBatch.class::isInstance));
     }
 

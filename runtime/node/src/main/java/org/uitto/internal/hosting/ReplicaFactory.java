@@ -99,9 +99,9 @@ final class ReplicaFactory {
         this.bootstraps = new GroupBootstrap(environment, admin, names);
         this.proxies = proxies;
         this.listener = listener;
-        this.hub = spawnBesideRemoting(environment, newHub(environment), Members.HUB);
-        this.startPermitter = spawnBesideRemoting(
-                environment,
+        this.hub =
+                environment.watcher().add(environment.spawn(newHub(environment), Members.HUB, remotingProps(system)));
+        this.startPermitter = environment.spawnService(
                 StartPermitter.create(
                         environment.processorCount(),
                         settings.raft().electionTimeoutMax().multipliedBy(4),
@@ -134,13 +134,12 @@ final class ReplicaFactory {
     }
 
     /**
-     * Starts a service on the remoting dispatcher. An actor that receives messages for all groups must not queue behind
-     * the groups' work, or its mailbox grows faster than it is processed.
+     * Returns the remoting dispatcher. The hub carries the messages of all groups between nodes, so it must not queue
+     * behind the groups' work.
      */
-    private static <T> ActorRef<T> spawnBesideRemoting(NodeEnvironment environment, Behavior<T> service, String name) {
-        Props props = DispatcherSelector.fromConfig(
-                environment.system().settings().config().getString("pekko.remote.artery.advanced.use-dispatcher"));
-        return environment.watcher().add(environment.spawn(service, name, props));
+    private static Props remotingProps(ActorSystem<?> system) {
+        return DispatcherSelector.fromConfig(
+                system.settings().config().getString("pekko.remote.artery.advanced.use-dispatcher"));
     }
 
     private IntConsumer openVersionStore(ClusterVersion owner) {

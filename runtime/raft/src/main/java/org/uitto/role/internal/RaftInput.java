@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -205,12 +204,10 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
         }
     }
 
-    /**
-     * Permits this replica to start.
-     *
-     * @param areOthersWaiting whether other replicas of this node currently wait for a permit; thread-safe
-     */
-    record StartPermit(BooleanSupplier areOthersWaiting) implements RaftInput {}
+    /** Permits this replica to start. */
+    enum StartPermit implements RaftInput {
+        INSTANCE
+    }
 
     /** Triggers the next notice to the nodes of other groups that have this group's name. */
     enum ConflictTick implements RaftInput {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -33,9 +32,6 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     /** A client is waiting for the group whose Raft actor is at {@code raft}. */
     public record ClientWaiting(ActorPath raft) implements Message {}
 
-    /** {@code raft} has entered a new term, and knows no leader of it yet. */
-    record ElectionStarted(ActorRef<RaftInput> raft) implements Message {}
-
     /** {@code raft} has found a leader, or has halted or stopped. */
     record StartFinished(ActorRef<RaftInput> raft) implements Message {}
 
@@ -59,9 +55,6 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
      */
     private final Map<String, ActorRef<RaftInput>> waiting = new HashMap<>();
 
-    /** Read by the running replicas, which report their elections only while it is set. */
-    private final AtomicBoolean hasWaiting = new AtomicBoolean();
-
     private long lastTickNanos;
     private boolean isTicking;
 
@@ -82,7 +75,7 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     /**
      * Creates the permitter of a node.
      *
-     * @param permitTimeout the time after which a group without a leader or an election gives up its permit
+     * @param permitTimeout the time after which a group without a leader gives up its permit
      * @param clock monotonic nanoseconds
      */
     public static Behavior<Message> create(int processors, Duration permitTimeout, LongSupplier clock) {
@@ -107,10 +100,6 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
                     Optional.ofNullable(waiting.get(demand.raft().toString())).ifPresent(queue::onClientDemand);
                     return this;
                 })
-                .onMessage(ElectionStarted.class, election -> {
-                    queue.onElection(election.raft(), clock.getAsLong());
-                    return this;
-                })
                 .onMessage(StartFinished.class, finished -> {
                     queue.onFinished(finished.raft(), clock.getAsLong());
                     waiting.remove(finished.raft().path().toString(), finished.raft());
@@ -123,9 +112,8 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     private Behavior<Message> grantPermits() {
         for (ActorRef<RaftInput> raft : queue.next(clock.getAsLong())) {
             waiting.remove(raft.path().toString());
-            raft.tell(new RaftInput.StartPermit(hasWaiting::get));
+            raft.tell(RaftInput.StartPermit.INSTANCE);
         }
-        hasWaiting.set(queue.hasWaiting());
         if (queue.hasWaiting() && !isTicking) {
             isTicking = true;
             scheduleTick();

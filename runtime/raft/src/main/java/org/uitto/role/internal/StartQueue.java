@@ -32,10 +32,6 @@ final class StartQueue<T> {
     private final Set<T> demandedAndContacted = new LinkedHashSet<>();
     private final List<Set<T>> queues = List.of(demandedAndContacted, demanded, contacted, waiting);
     private final Map<T, Start> running = new HashMap<>();
-
-    /** The groups in an election, with the time at which their latest one began. */
-    private final Map<T, Long> electing = new HashMap<>();
-
     private int concurrency;
 
     /**
@@ -76,16 +72,6 @@ final class StartQueue<T> {
     }
 
     /**
-     * Records an election of {@code group}, which then counts toward the limit even if its start has finished or timed
-     * out. Late votes and heartbeats cause repeated elections, and each further group would delay them more.
-     */
-    void onElection(T group, long nowNanos) {
-        if (electing.put(group, nowNanos) != null) {
-            concurrency = Math.max(MIN_CONCURRENCY, concurrency - 1);
-        }
-    }
-
-    /**
      * Records that {@code group} has finished starting, or has stopped, and adjusts the concurrency.
      *
      * <p>A slow start means that messages wait in queues, which a late timer does not reveal. More concurrent starts
@@ -93,7 +79,6 @@ final class StartQueue<T> {
      */
     void onFinished(T group, long nowNanos) {
         queues.forEach(queue -> queue.remove(group));
-        electing.remove(group);
         Start start = running.remove(group);
         if (start == null || !hasWaiting()) {
             return;
@@ -113,7 +98,6 @@ final class StartQueue<T> {
     void onOverload(long lateNanos) {
         concurrency = Math.max(MIN_CONCURRENCY, concurrency / 2);
         running.replaceAll((group, start) -> new Start(start.atNanos() + lateNanos, start.concurrency()));
-        electing.replaceAll((group, atNanos) -> atNanos + lateNanos);
     }
 
     boolean hasWaiting() {
@@ -123,9 +107,11 @@ final class StartQueue<T> {
     /** Removes and returns the groups that may start now. */
     List<T> next(long nowNanos) {
         List<T> next = new ArrayList<>();
-        long freeCount = hasWaiting() ? freePermits(nowNanos) : 0;
+        if (hasWaiting()) {
+            running.values().removeIf(start -> nowNanos - start.atNanos() >= timeoutNanos);
+        }
         for (Set<T> queue : queues) {
-            for (Iterator<T> each = queue.iterator(); each.hasNext() && next.size() < freeCount; ) {
+            for (Iterator<T> each = queue.iterator(); each.hasNext() && running.size() < concurrency; ) {
                 T group = each.next();
                 each.remove();
                 running.put(group, new Start(nowNanos, concurrency));
@@ -133,17 +119,5 @@ final class StartQueue<T> {
             }
         }
         return next;
-    }
-
-    /** Ends the permits that have timed out, and returns how many may be granted. */
-    private long freePermits(long nowNanos) {
-        running.values().removeIf(start -> nowNanos - start.atNanos() >= timeoutNanos);
-        electing.values().removeIf(atNanos -> nowNanos - atNanos >= timeoutNanos);
-        long heldCount = running.size()
-                + electing.keySet().stream()
-                        .filter(group -> !running.containsKey(group))
-                        .count();
-        // One group may always start, so that groups whose elections never succeed cannot block all others.
-        return Math.max(running.isEmpty() ? 1 : 0, concurrency - heldCount);
     }
 }

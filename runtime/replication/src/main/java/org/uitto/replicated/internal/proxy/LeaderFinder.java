@@ -31,6 +31,9 @@ final class LeaderFinder {
     /** The time that the shared limits have reserved for the next query, if it is a retry that had to wait. */
     private OptionalLong deferredUntilNanos = OptionalLong.empty();
 
+    /** Whether a replica has replied to this search that it knows no leader. It notifies the proxy when one is elected. */
+    private boolean isSubscribed;
+
     private Optional<KnownLeader> leader = Optional.empty();
     private long latestTerm;
     private boolean isReportedSinceRefresh;
@@ -60,13 +63,16 @@ final class LeaderFinder {
         locator.learn(info.members());
         supportsChunking |= info.acceptsChunks(); // A group never disables chunking again.
         if (info.contact().isEmpty() && leader.isEmpty()) {
-            search.postpone(); // That replica notifies the proxy when a leader is elected.
+            isSubscribed = true;
+            search.postpone();
         }
         if (info.contact().isEmpty() || info.term() < latestTerm) {
             return false;
         }
         if (info.term() > latestTerm) {
             resetSearch();
+        } else if (isSubscribed) {
+            endDeferral();
         }
         latestTerm = info.term();
         isReportedSinceRefresh = true;
@@ -101,6 +107,11 @@ final class LeaderFinder {
 
     private void resetSearch() {
         search.reset();
+        endDeferral();
+    }
+
+    private void endDeferral() {
+        isSubscribed = false;
         deferredUntilNanos = OptionalLong.empty();
     }
 
@@ -112,7 +123,10 @@ final class LeaderFinder {
         if (!search.isDue(nowNanos)) {
             return;
         } else if (deferredUntilNanos.isEmpty() && search.isRetry(nowNanos)) {
-            deferredUntilNanos = OptionalLong.of(limits.reserveQuery(nowNanos, maxDeferralNanos));
+            deferredUntilNanos = OptionalLong.of(
+                    isSubscribed
+                            ? limits.reserveSubscribedQuery(nowNanos, maxDeferralNanos)
+                            : limits.reserveQuery(nowNanos, maxDeferralNanos));
         }
         if (deferralNanos(nowNanos) == 0) {
             search.attempted(nowNanos, deferredUntilNanos.isPresent());

@@ -8,18 +8,16 @@ import java.util.function.LongSupplier;
  * A few proxies never reach them. Thread-safe.
  */
 public final class ProxyLimits {
-    /** The average time between two repeated leader queries of any proxies. */
-    private static final long QUERY_INTERVAL_NANOS = Duration.ofMillis(5).toNanos();
-
-    private static final long QUERY_BURST_NANOS = 100 * QUERY_INTERVAL_NANOS;
-
     private final SendWindow window;
-    private long nextQueryNanos;
+    private final QueryRate queries;
+    private final QueryRate subscribedQueries;
 
     /** @param clock the proxies' clock, in monotonic nanoseconds */
     public ProxyLimits(LongSupplier clock) {
         this.window = new SendWindow(clock);
-        this.nextQueryNanos = clock.getAsLong() - QUERY_BURST_NANOS;
+        long nowNanos = clock.getAsLong();
+        this.queries = new QueryRate(/* perSecond= */ 200, /* burst= */ 100, nowNanos);
+        this.subscribedQueries = new QueryRate(/* perSecond= */ 20, /* burst= */ 500, nowNanos);
     }
 
     SendWindow window() {
@@ -28,8 +26,36 @@ public final class ProxyLimits {
 
     /** Reserves a time at which a proxy may repeat its leader query, at most {@code maxDelayNanos} from now. */
     synchronized long reserveQuery(long nowNanos, long maxDelayNanos) {
-        long delayNanos = Math.max(-QUERY_BURST_NANOS, Math.min(nextQueryNanos - nowNanos, maxDelayNanos));
-        nextQueryNanos = nowNanos + delayNanos + QUERY_INTERVAL_NANOS;
-        return nowNanos + Math.max(0, delayNanos);
+        return nowNanos + queries.reserveDelayNanos(nowNanos, maxDelayNanos);
+    }
+
+    /**
+     * Like {@link #reserveQuery}, for a proxy that a replica will notify of the next leader. Its query is needed only if
+     * that notification is lost, so a lower rate applies as well.
+     */
+    synchronized long reserveSubscribedQuery(long nowNanos, long maxDelayNanos) {
+        return nowNanos
+                + Math.max(
+                        queries.reserveDelayNanos(nowNanos, maxDelayNanos),
+                        subscribedQueries.reserveDelayNanos(nowNanos, maxDelayNanos));
+    }
+
+    /** Spaces queries evenly, after a burst that need not wait. */
+    private static final class QueryRate {
+        private final long intervalNanos;
+        private final long burstNanos;
+        private long nextNanos;
+
+        QueryRate(int perSecond, int burst, long nowNanos) {
+            this.intervalNanos = Duration.ofSeconds(1).toNanos() / perSecond;
+            this.burstNanos = burst * intervalNanos;
+            this.nextNanos = nowNanos - burstNanos;
+        }
+
+        long reserveDelayNanos(long nowNanos, long maxDelayNanos) {
+            long delayNanos = Math.max(-burstNanos, Math.min(nextNanos - nowNanos, maxDelayNanos));
+            nextNanos = nowNanos + delayNanos + intervalNanos;
+            return Math.max(0, delayNanos);
+        }
     }
 }

@@ -78,6 +78,44 @@ class LeaderFinderTest {
         assertEquals(List.of(0, 5, 7, 11), querySeconds(0).subList(0, 4));
     }
 
+    /** Reserves the queries of subscribed proxies for the first 8 s, which takes those of all proxies for 2.8 s. */
+    private void subscribeOtherProxies() {
+        for (int proxy = 0; proxy < 660; proxy++) {
+            limits.reserveSubscribedQuery(0, Long.MAX_VALUE);
+        }
+    }
+
+    @Test
+    void aSubscribedProxyWaitsLongerForTheOthers() {
+        subscribeOtherProxies();
+
+        assertEquals(List.of(0, 8), querySeconds(Integer.MAX_VALUE).subList(0, 2));
+    }
+
+    @Test
+    void aProxyWithoutAReplyKeepsTheHigherRate() {
+        subscribeOtherProxies();
+
+        assertEquals(List.of(0, 3), querySeconds(0).subList(0, 2));
+    }
+
+    @Test
+    void findingTheSameLeaderAgainEndsTheLongerWait() {
+        LeaderInfo leader = new LeaderInfo(1, Optional.of("x"), List.of());
+        subscribeOtherProxies();
+        finder.onLeaderInfo(leader);
+        finder.forget();
+        finder.searchIfDue(0);
+        finder.onLeaderInfo(NONE_YET);
+        finder.searchIfDue(Duration.ofSeconds(3).toNanos());
+        assertEquals(1, replica.getAllReceived().size());
+
+        finder.onLeaderInfo(leader);
+        finder.searchIfDue(Duration.ofSeconds(4).toNanos());
+
+        assertEquals(1, replica.getAllReceived().size());
+    }
+
     @Test
     void queriesMoreOftenWhenNoReplicaReplies() {
         assertEquals(List.of(0, 1, 3, 7, 15, 79, 95, 111, 127, 143), querySeconds(20));

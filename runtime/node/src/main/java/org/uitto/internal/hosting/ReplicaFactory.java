@@ -54,6 +54,7 @@ import org.uitto.role.internal.RaftSetup;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.role.internal.StartPermitter;
 import org.uitto.role.internal.StateMachineNotification;
+import scala.concurrent.ExecutionContext;
 
 /** Assembles the replicas of a node, and owns the components that they share. Thread-safe. */
 final class ReplicaFactory {
@@ -99,10 +100,11 @@ final class ReplicaFactory {
         this.bootstraps = new GroupBootstrap(environment, admin, names);
         this.proxies = proxies;
         this.listener = listener;
-        this.hub =
-                environment.watcher().add(environment.spawn(newHub(environment), Members.HUB, remotingProps(system)));
-        this.startPermitter = environment.spawnService(
+        this.hub = spawnBesideRemoting(environment, newHub(environment), Members.HUB);
+        this.startPermitter = spawnBesideRemoting(
+                environment,
                 StartPermitter.create(
+                        loadProbe(system, settings),
                         environment.processorCount(),
                         settings.raft().electionTimeoutMax().multipliedBy(4),
                         environment::nanoTime),
@@ -134,12 +136,21 @@ final class ReplicaFactory {
     }
 
     /**
-     * Returns the remoting dispatcher. The hub carries the messages of all groups between nodes, so it must not queue
-     * behind the groups' work.
+     * Starts a service on the remoting dispatcher. An actor that receives messages for all groups must not queue behind
+     * the groups' work, or its mailbox grows faster than it is processed.
      */
-    private static Props remotingProps(ActorSystem<?> system) {
-        return DispatcherSelector.fromConfig(
-                system.settings().config().getString("pekko.remote.artery.advanced.use-dispatcher"));
+    private static <T> ActorRef<T> spawnBesideRemoting(NodeEnvironment environment, Behavior<T> service, String name) {
+        Props props = DispatcherSelector.fromConfig(
+                environment.system().settings().config().getString("pekko.remote.artery.advanced.use-dispatcher"));
+        return environment.watcher().add(environment.spawn(service, name, props));
+    }
+
+    /** Returns a timer whose tasks pass through the same queues as a message from a Raft actor to its replica. */
+    private static StartPermitter.LoadProbe loadProbe(ActorSystem<?> system, UittoSettings settings) {
+        ExecutionContext raft = system.dispatchers().lookup(DispatcherSelector.fromConfig(settings.raftDispatcher()));
+        ExecutionContext replicas =
+                system.dispatchers().lookup(DispatcherSelector.fromConfig(settings.replicaDispatcher()));
+        return (delay, task) -> system.scheduler().scheduleOnce(delay, () -> replicas.execute(task), raft);
     }
 
     private IntConsumer openVersionStore(ClusterVersion owner) {

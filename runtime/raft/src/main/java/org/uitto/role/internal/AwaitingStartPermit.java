@@ -6,9 +6,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.uitto.core.RoleState;
-import org.uitto.core.Transition;
-import org.uitto.log.internal.LogView;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.RaftInput.ChangeMembers;
 import org.uitto.role.internal.RaftInput.ChangeReply;
@@ -43,7 +40,7 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
     @Override
     public Receive<RaftInput> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(StartPermit.INSTANCE, this::begin)
+                .onMessage(StartPermit.class, this::begin)
                 .onMessage(PeerEnvelope.class, envelope -> {
                     if (!isContacted) {
                         isContacted = true;
@@ -69,45 +66,9 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
                 .build();
     }
 
-    private Behavior<RaftInput> begin() {
+    private Behavior<RaftInput> begin(StartPermit permit) {
         onPermit.run();
-        StartPermitter.Message finished =
-                new StartPermitter.StartFinished(getContext().getSelf());
-        return setup.withObserver(new StartupObserver(() -> permitter.tell(finished)))
+        return setup.withObserver(new StartPermitHolder(getContext().getSelf(), permitter, permit))
                 .behavior();
-    }
-
-    /** Runs a callback once, when the replica finds a leader, is refused or halts. */
-    private static final class StartupObserver implements RoleObserver {
-        private final Runnable onFinished;
-        private boolean isFinished;
-
-        StartupObserver(Runnable onFinished) {
-            this.onFinished = onFinished;
-        }
-
-        private void finish() {
-            if (!isFinished) {
-                isFinished = true;
-                onFinished.run();
-            }
-        }
-
-        @Override
-        public void onTransition(RoleState before, Transition transition, LogView log) {
-            if (!isFinished && transition.next().leader().isPresent()) {
-                finish();
-            }
-        }
-
-        @Override
-        public void onRefused(String reason, Throwable cause) {
-            finish();
-        }
-
-        @Override
-        public void onHalted(RoleState state, String reason, Throwable cause) {
-            finish();
-        }
     }
 }

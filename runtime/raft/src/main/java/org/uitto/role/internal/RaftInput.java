@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -204,10 +205,12 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
         }
     }
 
-    /** Permits this replica to start. */
-    enum StartPermit implements RaftInput {
-        INSTANCE
-    }
+    /**
+     * Permits this replica to start.
+     *
+     * @param areOthersWaiting whether other replicas of this node currently wait for a permit; thread-safe
+     */
+    record StartPermit(BooleanSupplier areOthersWaiting) implements RaftInput {}
 
     /** Triggers the next notice to the nodes of other groups that have this group's name. */
     enum ConflictTick implements RaftInput {

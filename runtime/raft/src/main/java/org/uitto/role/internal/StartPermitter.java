@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -13,7 +15,6 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Throttles the startup of a node's groups; one instance per node. When thousands of groups recover their logs and
@@ -32,10 +33,20 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     /** A client is waiting for the group whose Raft actor is at {@code raft}. */
     public record ClientWaiting(ActorPath raft) implements Message {}
 
+    /** {@code raft} has entered a new term, and knows no leader of it yet. */
+    record ElectionStarted(ActorRef<RaftInput> raft) implements Message {}
+
     /** {@code raft} has found a leader, or has halted or stopped. */
     record StartFinished(ActorRef<RaftInput> raft) implements Message {}
 
-    private enum Tick implements Message {
+    /** A timer whose tasks queue behind the work of the node's groups, so that they are late if that work is. */
+    @FunctionalInterface
+    public interface LoadProbe {
+        /** Runs {@code task} once, on any thread, and no earlier than after {@code delay}. */
+        void schedule(Duration delay, Runnable task);
+    }
+
+    private enum Tick implements Message, DeadLetterSuppression {
         INSTANCE
     }
 
@@ -46,7 +57,7 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     private static final int INITIAL_PER_PROCESSOR = 16;
     private static final int MAX_PER_PROCESSOR = 128;
 
-    private final TimerScheduler<Message> timers;
+    private final LoadProbe probe;
     private final LongSupplier clock;
     private final StartQueue<ActorRef<RaftInput>> queue;
 
@@ -55,18 +66,21 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
      */
     private final Map<String, ActorRef<RaftInput>> waiting = new HashMap<>();
 
+    /** Read by the running replicas, which report their elections only while it is set. */
+    private final AtomicBoolean hasWaiting = new AtomicBoolean();
+
     private long lastTickNanos;
     private boolean isTicking;
 
     private StartPermitter(
             ActorContext<Message> context,
-            TimerScheduler<Message> timers,
+            LoadProbe probe,
             int processors,
             Duration permitTimeout,
             LongSupplier clock) {
         super(context);
 
-        this.timers = timers;
+        this.probe = probe;
         this.clock = clock;
         this.queue = new StartQueue<>(
                 INITIAL_PER_PROCESSOR * processors, MAX_PER_PROCESSOR * processors, permitTimeout.toNanos());
@@ -75,12 +89,12 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     /**
      * Creates the permitter of a node.
      *
-     * @param permitTimeout the time after which a group without a leader gives up its permit
+     * @param permitTimeout the time after which a group without a leader or an election gives up its permit
      * @param clock monotonic nanoseconds
      */
-    public static Behavior<Message> create(int processors, Duration permitTimeout, LongSupplier clock) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new StartPermitter(context, timers, processors, permitTimeout, clock)));
+    public static Behavior<Message> create(
+            LoadProbe probe, int processors, Duration permitTimeout, LongSupplier clock) {
+        return Behaviors.setup(context -> new StartPermitter(context, probe, processors, permitTimeout, clock));
     }
 
     @Override
@@ -100,6 +114,10 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
                     Optional.ofNullable(waiting.get(demand.raft().toString())).ifPresent(queue::onClientDemand);
                     return this;
                 })
+                .onMessage(ElectionStarted.class, election -> {
+                    queue.onElection(election.raft(), clock.getAsLong());
+                    return this;
+                })
                 .onMessage(StartFinished.class, finished -> {
                     queue.onFinished(finished.raft(), clock.getAsLong());
                     waiting.remove(finished.raft().path().toString(), finished.raft());
@@ -110,10 +128,14 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     }
 
     private Behavior<Message> grantPermits() {
+        if (isTicking && tickLateNanos() >= OVERLOAD_DELAY.toNanos()) {
+            return this; // Elections may succeed meanwhile, but the groups' other work accumulates.
+        }
         for (ActorRef<RaftInput> raft : queue.next(clock.getAsLong())) {
             waiting.remove(raft.path().toString());
-            raft.tell(RaftInput.StartPermit.INSTANCE);
+            raft.tell(new RaftInput.StartPermit(hasWaiting::get));
         }
+        hasWaiting.set(queue.hasWaiting());
         if (queue.hasWaiting() && !isTicking) {
             isTicking = true;
             scheduleTick();
@@ -123,14 +145,21 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
 
     private void scheduleTick() {
         lastTickNanos = clock.getAsLong();
-        timers.startSingleTimer(Tick.INSTANCE, INTERVAL);
+        ActorRef<Message> self = getContext().getSelf();
+        probe.schedule(INTERVAL, () -> self.tell(Tick.INSTANCE));
+    }
+
+    private long tickLateNanos() {
+        return clock.getAsLong() - lastTickNanos - INTERVAL.toNanos();
     }
 
     private Behavior<Message> onTick() {
-        long lateNanos = clock.getAsLong() - lastTickNanos - INTERVAL.toNanos();
+        long lateNanos = tickLateNanos();
         if (lateNanos >= OVERLOAD_DELAY.toNanos()) {
             queue.onOverload(lateNanos);
         }
+        // Only now is it known how much of the elapsed time was overload, which does not count.
+        queue.expire(clock.getAsLong());
         isTicking = queue.hasWaiting();
         if (isTicking) {
             scheduleTick();

@@ -32,6 +32,10 @@ final class StartQueue<T> {
     private final Set<T> demandedAndContacted = new LinkedHashSet<>();
     private final List<Set<T>> queues = List.of(demandedAndContacted, demanded, contacted, waiting);
     private final Map<T, Start> running = new HashMap<>();
+
+    /** The groups in an election, with the time at which their latest one began. */
+    private final Map<T, Long> electing = new HashMap<>();
+
     private int concurrency;
 
     /**
@@ -72,6 +76,16 @@ final class StartQueue<T> {
     }
 
     /**
+     * Records an election of {@code group}, which then counts toward the limit even if its start has finished or timed
+     * out. Late votes and heartbeats cause repeated elections, and each further group would delay them more.
+     */
+    void onElection(T group, long nowNanos) {
+        if (electing.put(group, nowNanos) != null) {
+            concurrency = Math.max(MIN_CONCURRENCY, concurrency - 1);
+        }
+    }
+
+    /**
      * Records that {@code group} has finished starting, or has stopped, and adjusts the concurrency.
      *
      * <p>A slow start means that messages wait in queues, which a late timer does not reveal. More concurrent starts
@@ -79,6 +93,7 @@ final class StartQueue<T> {
      */
     void onFinished(T group, long nowNanos) {
         queues.forEach(queue -> queue.remove(group));
+        electing.remove(group);
         Start start = running.remove(group);
         if (start == null || !hasWaiting()) {
             return;
@@ -98,6 +113,7 @@ final class StartQueue<T> {
     void onOverload(long lateNanos) {
         concurrency = Math.max(MIN_CONCURRENCY, concurrency / 2);
         running.replaceAll((group, start) -> new Start(start.atNanos() + lateNanos, start.concurrency()));
+        electing.replaceAll((group, atNanos) -> atNanos + lateNanos);
     }
 
     boolean hasWaiting() {
@@ -107,11 +123,9 @@ final class StartQueue<T> {
     /** Removes and returns the groups that may start now. */
     List<T> next(long nowNanos) {
         List<T> next = new ArrayList<>();
-        if (hasWaiting()) {
-            running.values().removeIf(start -> nowNanos - start.atNanos() >= timeoutNanos);
-        }
+        long freeCount = hasWaiting() ? freePermits() : 0;
         for (Set<T> queue : queues) {
-            for (Iterator<T> each = queue.iterator(); each.hasNext() && running.size() < concurrency; ) {
+            for (Iterator<T> each = queue.iterator(); each.hasNext() && next.size() < freeCount; ) {
                 T group = each.next();
                 each.remove();
                 running.put(group, new Start(nowNanos, concurrency));
@@ -119,5 +133,20 @@ final class StartQueue<T> {
             }
         }
         return next;
+    }
+
+    /** Ends the permits that have timed out. */
+    void expire(long nowNanos) {
+        running.values().removeIf(start -> nowNanos - start.atNanos() >= timeoutNanos);
+        electing.values().removeIf(atNanos -> nowNanos - atNanos >= timeoutNanos);
+    }
+
+    private long freePermits() {
+        long heldCount = running.size()
+                + electing.keySet().stream()
+                        .filter(group -> !running.containsKey(group))
+                        .count();
+        // One group may always start, so that groups whose elections never succeed cannot block all others.
+        return Math.max(running.isEmpty() ? 1 : 0, concurrency - heldCount);
     }
 }

@@ -72,9 +72,12 @@ class StartQueueTest {
         enqueue(30);
         queue.next(0);
 
+        queue.expire(999);
         assertEquals(List.of(), queue.next(999));
         queue.onOverload(500);
+        queue.expire(1_499);
         assertEquals(List.of(), queue.next(1_499), "only 999 have passed since the overload");
+        queue.expire(1_500);
         assertEquals(8, queue.next(1_500).size());
     }
 

@@ -54,7 +54,6 @@ import org.uitto.role.internal.RaftSetup;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.role.internal.StartPermitter;
 import org.uitto.role.internal.StateMachineNotification;
-import scala.concurrent.ExecutionContext;
 
 /** Assembles the replicas of a node, and owns the components that they share. Thread-safe. */
 final class ReplicaFactory {
@@ -104,7 +103,7 @@ final class ReplicaFactory {
         this.startPermitter = spawnBesideRemoting(
                 environment,
                 StartPermitter.create(
-                        loadProbe(system, settings),
+                        new DispatcherProbe(system, settings),
                         environment.processorCount(),
                         settings.raft().electionTimeoutMax().multipliedBy(4),
                         environment::nanoTime),
@@ -143,14 +142,6 @@ final class ReplicaFactory {
         Props props = DispatcherSelector.fromConfig(
                 environment.system().settings().config().getString("pekko.remote.artery.advanced.use-dispatcher"));
         return environment.watcher().add(environment.spawn(service, name, props));
-    }
-
-    /** Returns a timer whose tasks pass through the same queues as a message from a Raft actor to its replica. */
-    private static StartPermitter.LoadProbe loadProbe(ActorSystem<?> system, UittoSettings settings) {
-        ExecutionContext raft = system.dispatchers().lookup(DispatcherSelector.fromConfig(settings.raftDispatcher()));
-        ExecutionContext replicas =
-                system.dispatchers().lookup(DispatcherSelector.fromConfig(settings.replicaDispatcher()));
-        return (delay, task) -> system.scheduler().scheduleOnce(delay, () -> replicas.execute(task), raft);
     }
 
     private IntConsumer openVersionStore(ClusterVersion owner) {

@@ -39,11 +39,17 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     /** {@code raft} has found a leader, or has halted or stopped. */
     record StartFinished(ActorRef<RaftInput> raft) implements Message {}
 
-    /** A timer whose tasks queue behind the work of the node's groups, so that they are late if that work is. */
-    @FunctionalInterface
+    /** Runs tasks behind the work of the node's groups, so that they are late if that work is. Thread-safe. */
     public interface LoadProbe {
-        /** Runs {@code task} once, on any thread, and no earlier than after {@code delay}. */
-        void schedule(Duration delay, Runnable task);
+        /** Runs {@code task} on the dispatcher of the Raft actors, after {@code delay}. */
+        void scheduleBehindRaft(Duration delay, Runnable task);
+
+        /** Passes {@code task} through the same queues as a message from a Raft actor to its replica. */
+        void runBehindReplicas(Runnable task);
+    }
+
+    private enum ReplicasReached implements Message, DeadLetterSuppression {
+        INSTANCE
     }
 
     private enum Tick implements Message, DeadLetterSuppression {
@@ -123,14 +129,15 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
                     waiting.remove(finished.raft().path().toString(), finished.raft());
                     return grantPermits();
                 })
+                .onMessageEquals(ReplicasReached.INSTANCE, () -> {
+                    queue.onReplicaProbeFinished();
+                    return grantPermits();
+                })
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .build();
     }
 
     private Behavior<Message> grantPermits() {
-        if (isTicking && tickLateNanos() >= OVERLOAD_DELAY.toNanos()) {
-            return this; // Elections may succeed meanwhile, but the groups' other work accumulates.
-        }
         for (ActorRef<RaftInput> raft : queue.next(clock.getAsLong())) {
             waiting.remove(raft.path().toString());
             raft.tell(new RaftInput.StartPermit(hasWaiting::get));
@@ -146,15 +153,14 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
     private void scheduleTick() {
         lastTickNanos = clock.getAsLong();
         ActorRef<Message> self = getContext().getSelf();
-        probe.schedule(INTERVAL, () -> self.tell(Tick.INSTANCE));
-    }
-
-    private long tickLateNanos() {
-        return clock.getAsLong() - lastTickNanos - INTERVAL.toNanos();
+        probe.scheduleBehindRaft(INTERVAL, () -> self.tell(Tick.INSTANCE));
+        if (queue.tryBeginReplicaProbe(lastTickNanos)) {
+            probe.runBehindReplicas(() -> self.tell(ReplicasReached.INSTANCE));
+        }
     }
 
     private Behavior<Message> onTick() {
-        long lateNanos = tickLateNanos();
+        long lateNanos = clock.getAsLong() - lastTickNanos - INTERVAL.toNanos();
         if (lateNanos >= OVERLOAD_DELAY.toNanos()) {
             queue.onOverload(lateNanos);
         }

@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -37,6 +38,9 @@ final class StartQueue<T> {
     private final Map<T, Long> electing = new HashMap<>();
 
     private int concurrency;
+
+    /** The time since which a task has waited on the replicas' dispatcher; empty if none does. */
+    private OptionalLong replicaProbeNanos = OptionalLong.empty();
 
     /**
      * Creates an empty queue.
@@ -116,6 +120,27 @@ final class StartQueue<T> {
         electing.replaceAll((group, atNanos) -> atNanos + lateNanos);
     }
 
+    /** Begins to measure the delay of the replicas' dispatcher. Returns false if a measurement is still in progress. */
+    boolean tryBeginReplicaProbe(long nowNanos) {
+        if (replicaProbeNanos.isPresent()) {
+            return false;
+        }
+        replicaProbeNanos = OptionalLong.of(nowNanos);
+        return true;
+    }
+
+    void onReplicaProbeFinished() {
+        replicaProbeNanos = OptionalLong.empty();
+    }
+
+    /**
+     * Returns whether the work of started groups accumulates, even if their elections succeed. This does not lower the
+     * concurrency, because the cause may be handlers that block on an otherwise idle node.
+     */
+    private boolean areReplicasLate(long nowNanos) {
+        return nowNanos - replicaProbeNanos.orElse(nowNanos) >= targetNanos / 2;
+    }
+
     boolean hasWaiting() {
         return queues.stream().anyMatch(queue -> !queue.isEmpty());
     }
@@ -123,7 +148,7 @@ final class StartQueue<T> {
     /** Removes and returns the groups that may start now. */
     List<T> next(long nowNanos) {
         List<T> next = new ArrayList<>();
-        long freeCount = hasWaiting() ? freePermits() : 0;
+        long freeCount = hasWaiting() ? freePermits(nowNanos) : 0;
         for (Set<T> queue : queues) {
             for (Iterator<T> each = queue.iterator(); each.hasNext() && next.size() < freeCount; ) {
                 T group = each.next();
@@ -141,12 +166,12 @@ final class StartQueue<T> {
         electing.values().removeIf(atNanos -> nowNanos - atNanos >= timeoutNanos);
     }
 
-    private long freePermits() {
+    private long freePermits(long nowNanos) {
         long heldCount = running.size()
                 + electing.keySet().stream()
                         .filter(group -> !running.containsKey(group))
                         .count();
-        // One group may always start, so that groups whose elections never succeed cannot block all others.
-        return Math.max(running.isEmpty() ? 1 : 0, concurrency - heldCount);
+        // One group may always start, so that failing elections or blocked handlers cannot stop all starts.
+        return Math.max(running.isEmpty() ? 1 : 0, areReplicasLate(nowNanos) ? 0 : concurrency - heldCount);
     }
 }

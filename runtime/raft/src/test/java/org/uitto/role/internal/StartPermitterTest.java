@@ -24,10 +24,24 @@ class StartPermitterTest {
     private static final Duration TICK = Duration.ofMillis(50);
 
     private long nowNanos;
-    private final List<Runnable> probes = new ArrayList<>();
-    private final BehaviorTestKit<StartPermitter.Message> permitter = BehaviorTestKit.create(
-            StartPermitter.create((delay, task) -> probes.add(task), 1, PERMIT_TIMEOUT, () -> nowNanos));
+    private final List<Runnable> raftTasks = new ArrayList<>();
+    private final List<Runnable> replicaTasks = new ArrayList<>();
+    private boolean areReplicasBlocked;
+    private final BehaviorTestKit<StartPermitter.Message> permitter =
+            BehaviorTestKit.create(StartPermitter.create(new QueuedProbe(), 1, PERMIT_TIMEOUT, () -> nowNanos));
     private final List<TestInbox<RaftInput>> replicas = new ArrayList<>();
+
+    private final class QueuedProbe implements StartPermitter.LoadProbe {
+        @Override
+        public void scheduleBehindRaft(Duration delay, Runnable task) {
+            raftTasks.add(task);
+        }
+
+        @Override
+        public void runBehindReplicas(Runnable task) {
+            replicaTasks.add(task);
+        }
+    }
 
     /** Requests permits for {@code count} more replicas, and returns all replicas that have received one since the last call. */
     private List<StartPermitHolder> request(int count) {
@@ -44,11 +58,14 @@ class StartPermitterTest {
     }
 
     private void completeProbe() {
-        probes.remove(0).run();
-        permitter.runOne();
+        if (!areReplicasBlocked) {
+            replicaTasks.remove(0).run();
+        }
+        raftTasks.remove(0).run();
+        permitter.selfInbox().getAllReceived().forEach(permitter::run);
     }
 
-    /** Lets time pass on a node whose dispatchers keep up. */
+    /** Lets time pass on a node whose Raft actors keep up. */
     private void advance(Duration time) {
         for (int i = 0; i < time.dividedBy(TICK); i++) {
             nowNanos += TICK.toNanos();
@@ -133,19 +150,31 @@ class StartPermitterTest {
     }
 
     @Test
-    void noGroupStartsWhileTheDispatchersAreLateAlthoughElectionsSucceed() {
+    void onlyOneGroupAtATimeStartsWhileTheReplicasAreLateAlthoughElectionsSucceed() {
         List<StartPermitHolder> started = request(100);
-        nowNanos += Duration.ofSeconds(3).toNanos();
+        areReplicasBlocked = true;
+        advance(Duration.ofSeconds(3));
 
         change(started, leaderless(0), following(1));
-        assertEquals(0, request(1).size());
 
-        completeProbe();
-        assertEquals(8, request(1).size());
+        assertEquals(1, request(1).size());
     }
 
     @Test
-    void noPermitTimesOutWhileTheDispatchersAreLate() {
+    void blockedHandlersNeitherLowerTheLimitNorExtendPermits() {
+        request(100);
+        areReplicasBlocked = true;
+        advance(PERMIT_TIMEOUT);
+        assertEquals(1, request(1).size());
+
+        areReplicasBlocked = false;
+        completeProbe();
+
+        assertEquals(15, request(1).size());
+    }
+
+    @Test
+    void noPermitTimesOutWhileTheRaftActorsAreLate() {
         request(100);
         nowNanos += PERMIT_TIMEOUT.multipliedBy(3).toNanos();
         assertEquals(0, request(1).size());

@@ -144,6 +144,12 @@ final class SnapshotAndLogCopier {
                 return best.get();
             } else if (refusal.isPresent()) {
                 throw new UnusableBackupException(refusal.get() + ".");
+            } else if (platform.nanoTime() > deadlineNanos
+                    && !current.isEmpty()
+                    && current.stream().noneMatch(reply -> reply.extent().sound())) {
+                throw new UnusableBackupException("No replica of " + group
+                        + " that replies has a complete state. Its release may skip or refuse stored data, as after a rollback. See \"status "
+                        + group + "\" and the warnings in the nodes' logs.");
             } else if (platform.nanoTime() > deadlineNanos) {
                 throw new UnusableBackupException(
                         replies.isEmpty()

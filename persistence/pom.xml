@@ -44,7 +44,7 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-remote_${scala.binary}</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <!-- For org.uitto.journal.query only. -->

@@ -101,6 +101,8 @@ class PekkoInternalsRules {
 
     /** Returns the name of the top-level type, without the suffix of a Scala object or its members. */
     private static String nameOf(JavaClass type) {
-        return type.getName().replaceAll(".*\\.|\\$.*", "");
+        // Protobuf and Pekko's API both have a ByteString.
+        String prefix = type.getPackageName().contains(".protobufv3.") ? "protobufv3." : "";
+        return prefix + type.getName().replaceAll(".*\\.|\\$.*", "");
     }
 }

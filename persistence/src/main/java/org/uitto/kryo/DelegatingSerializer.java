@@ -9,6 +9,7 @@ import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.serialization.Serializer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.CanonicalForm;
@@ -64,10 +65,10 @@ final class DelegatingSerializer extends ImmutableSerializer<Object> {
         byte[] bytes = input.readBytes(CollectionSizeCodec.readWithin(input, 1));
         SerializerBindings bindings = KryoCodec.of(kryo).bindings();
         Object value = deserialize(bindings, serializerId, manifest, bytes);
-        ReadContext context = ((UittoKryo) kryo).readContext();
+        Consumer<Omission> omissions = ((UittoKryo) kryo).readContext().omissions();
         try {
-            if (context.isTolerant()) {
-                bindings.compareVersion(value, serializerId, manifest, bytes, context.versionListener());
+            if (omissions != null) {
+                bindings.checkRead(value, serializerId, manifest, bytes, omissions);
             }
         } catch (UnreadableBytesException e) {
             throw new KryoException(e.getMessage());

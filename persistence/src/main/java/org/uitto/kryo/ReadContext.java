@@ -33,6 +33,11 @@ final class ReadContext {
         return omissions != null;
     }
 
+    @Nullable
+    Consumer<Omission> omissions() {
+        return omissions;
+    }
+
     void reportOmission(Omission omission) {
         if (omissions != null) {
             omissions.accept(omission);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,15 +27,17 @@ import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.kryo.internal.jackson.JacksonCache;
 import org.uitto.kryo.internal.jackson.JacksonMapper;
+import org.uitto.kryo.internal.jackson.JacksonMessageCheck;
 import org.uitto.kryo.internal.jackson.JacksonMigrations;
 import org.uitto.kryo.internal.jackson.JacksonMigrations.Format;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
+import org.uitto.kryo.internal.jackson.WrappedValue;
 import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.schema.MessageListener;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 import org.uitto.kryo.internal.schema.VersionListener;
-import scala.Some;
 
 /**
  * Chooses the serializer of a <em>payload</em>: an application's value inside one of Uitto's own, such as the command, event or state of
@@ -53,6 +56,7 @@ public final class SerializerBindings {
     private final JacksonCache jackson = new JacksonCache();
     private final JacksonMigrations migrations;
     private final JacksonVersionCheck versionCheck;
+    private final JacksonMessageCheck messageCheck;
 
     /** The settings in {@link #describeSetup}, rendered on first use. */
     private volatile @Nullable String settings;
@@ -66,6 +70,7 @@ public final class SerializerBindings {
         this.table = table;
 
         this.versionCheck = new JacksonVersionCheck(versions);
+        this.messageCheck = new JacksonMessageCheck(system);
         this.migrations = new JacksonMigrations(system, versions, versionCheck);
         this.prefersBindings = system.settings().config().getBoolean("uitto.kryo.prefer-bindings");
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
@@ -87,9 +92,7 @@ public final class SerializerBindings {
 
     /** Returns the serializer to which a payload is delegated; null if Kryo writes it, or nothing does. */
     public @Nullable Serializer delegateFor(Object value) {
-        Object content = value instanceof Optional<?> optional
-                ? optional.orElse(null)
-                : value instanceof Some<?> some ? some.value() : null;
+        Object content = WrappedValue.ofOptional(value);
         // Pekko's serializer of these wrappers finds that of their content.
         return content != null && delegateFor(content) != null
                 ? boundTo(value.getClass())
@@ -134,6 +137,11 @@ public final class SerializerBindings {
     /** Calls a serializer other than Uitto's. One that writes actor references, such as Jackson's, needs this node's address. */
     public byte[] toBinary(Serializer serializer, Object value) {
         versionCheck.add(serializer, value);
+        Object content = WrappedValue.ofOptional(value);
+        Serializer inner = content == null ? null : delegateFor(content);
+        if (content != null && inner != null) {
+            versionCheck.add(inner, content);
+        }
         return Serialization$.MODULE$.withTransportInformation(system, () -> serializer.toBinary(value));
     }
 
@@ -158,6 +166,42 @@ public final class SerializerBindings {
         return Objects.requireNonNull(
                 jackson.read(serialization(), serializerId, manifest, bytes),
                 "The serializer's fromBinary returned null");
+    }
+
+    /**
+     * Checks a result of {@link #fromBinary}, or the content of a wrapper, for data of another release.
+     *
+     * @param omissions receives the skipped properties if it is a {@link VersionListener} or a {@link MessageListener}
+     * @throws UnreadableBytesException if the class may have misread the bytes
+     */
+    public void checkRead(Object value, int serializerId, String manifest, byte[] bytes, Consumer<Omission> omissions)
+            throws UnreadableBytesException {
+        Serializer serializer = serialization().serializerByIdentity().apply(serializerId);
+        WrappedValue content = WrappedValue.in(value, serializer, bytes);
+        if (content != null) {
+            checkRead(content.value(), content.serializerId(), content.manifest(), content.bytes(), omissions);
+            return;
+        }
+        boolean isMessage = omissions instanceof MessageListener;
+        VersionListener<Omission> listener = omissions instanceof VersionListener<Omission> found ? found : null;
+        // Without a record, the application may have deleted the migration under Uitto 0.5, and its data must still
+        // open.
+        if (migrations.lacksMigration(
+                        new Format(serializer, manifest), value.getClass().getName())
+                && (isMessage || (listener != null && versionCheck.isRecorded(value.getClass(), manifest)))) {
+            throw new UnreadableBytesException(
+                    "This release has no JacksonMigration for \"" + manifest
+                            + "\", and would read it as version 1. Deploy one whose migration has that currentVersion or supportedForwardVersion; see docs/operate/releases.md",
+                    null);
+        }
+        compareVersion(value, serializerId, manifest, bytes, listener);
+        if (isMessage && JacksonMapper.isUsedBy(serializer) && manifest.equals(manifestOf(serializer, value))) {
+            Optional<String> refusal = messageCheck.check(
+                    value, serializer, bytes, skipped -> omissions.accept(Omission.ofAnything(skipped)));
+            if (refusal.isPresent()) {
+                throw new UnreadableBytesException(refusal.get(), null);
+            }
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
+import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,6 +145,34 @@ class JacksonEntityClusterTest {
         await().until(() -> !hasBug.get());
         awaitEqualStates();
         assertFalse(play("b", "list0", "after the repair").history().contains("wrong"));
+    }
+
+    @Test
+    void aCommandOrReplyWithARenamedPropertyFailsInsteadOfHavingItsDefault() throws Exception {
+        cluster = new LoopbackCluster(ConfigFactory.parseString(CBOR), "a");
+        restart("a", "", Playlist.entity(identity()));
+        play("a", "list", "first");
+        // With a naming strategy, the client's classes act as a release that has renamed all properties but replyTo.
+        JacksonObjectMapperProvider.get(cluster.startClient("client"))
+                .getOrCreate("jackson-cbor", Optional.empty())
+                .setPropertyNamingStrategy(new PropertyNamingStrategies.NamingBase() {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    public String translate(String name) {
+                        return name.equals("replyTo") ? name : name + "2";
+                    }
+                });
+
+        String ofCommand = "" + assertThrows(ExecutionException.class, () -> play("client", "list", "renamed"));
+        String ofReply = ""
+                + assertThrows(
+                        ExecutionException.class,
+                        () -> joined(playlist("client", "list").<Summary>ask(Playlist.Get::new, PATIENCE)));
+
+        assertTrue(ofCommand.contains("Rejected") && ofCommand.contains("unknown property title2"), ofCommand);
+        assertTrue(ofReply.contains("UnknownOutcome") && ofReply.contains("unknown property"), ofReply);
+        assertEquals(List.of("first", "second"), play("a", "list", "second").history());
     }
 
     private void awaitEqualStates() throws Exception {

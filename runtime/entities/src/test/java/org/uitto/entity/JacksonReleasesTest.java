@@ -43,6 +43,7 @@ import org.uitto.LoggedLines;
 import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
+import org.uitto.backup.Backups;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.kryo.KryoCodec;
@@ -66,6 +67,17 @@ class JacksonReleasesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final EntityTypeKey<Put> KEY = EntityTypeKey.create(Put.class, "Account");
     private static final String CREDIT = "record Account(long credit) {}";
+
+    /** Version 2 has the same property with another unit, so only the manifest shows the change. */
+    private static final String IN_CENTS = """
+            record Account(long credit) {
+                public static class Migration extends org.apache.pekko.serialization.jackson.JacksonMigration {
+                    public int currentVersion() { return 2; }
+                    public JsonNode transform(int from, JsonNode json) {
+                        return ((ObjectNode) json).put("credit", 100 * json.get("credit").asLong());
+                    }
+                }
+            }""";
 
     /** Only reads if {@code json} is empty. */
     record Put(String json, ActorRef<String> replyTo) implements KryoSerializable {}
@@ -101,6 +113,56 @@ class JacksonReleasesTest {
 
         deploy("c", "record Account(@JsonAlias(\"credit\") long balance) {}");
         assertEquals("Account[balance=500]", readFromCanary());
+    }
+
+    @Test
+    void aRollbackToAReleaseWithoutAMigrationStopsAtItsFirstNode() {
+        startWithCredit();
+        List.of("a", "b", "c").forEach(node -> deploy(node, IN_CENTS));
+        assertEquals("Account[credit=50000]", readFromCanary());
+        put("{'credit':60000}");
+
+        deploy("c", CREDIT);
+        waitAtMost(TIMEOUT).until(() -> reasons().toString(), text -> text.contains("no JacksonMigration"));
+
+        deploy("c", IN_CENTS);
+        assertEquals("Account[credit=60000]", readFromCanary());
+    }
+
+    @Test
+    void aBackupNamesTheCauseIfAllReplicasSkipAProperty() {
+        startWithCredit();
+        List.of("a", "b", "c").forEach(node -> deploy(node, "record Account() {}"));
+        assertEquals("Account[]", readFromCanary());
+        var request = new Backups.Wanted(
+                List.of(KEY.group()), folder.resolve("backup"), Optional.empty(), Duration.ofSeconds(5));
+
+        String error = ""
+                + assertThrows(
+                        CompletionException.class,
+                        operations().backups().make(request).toCompletableFuture()::join);
+
+        assertTrue(error.contains("may skip or refuse stored data"), error);
+    }
+
+    @Test
+    void aVersionWithoutAMigrationIsReadOnlyIfNoReleaseHasRecordedIt() throws Exception {
+        KryoCodec writer = release(IN_CENTS);
+        StoredValue newer = store(writer, IN_CENTS, "{'credit':500}");
+
+        assertRefused(newer, release(CREDIT, writer), "no JacksonMigration");
+        assertEquals("Account[credit=500]", read(newer, release(CREDIT)));
+    }
+
+    @Test
+    void theContentOfAnOptionalIsCheckedToo() throws Exception {
+        KryoCodec writer = release(CREDIT);
+        StoredValue old = StoredValue.of(writer.rest(Optional.of(parse("{'credit':500}", compile(CREDIT)))));
+
+        assertRefused(old, release("record Account(long balance) {}", writer), "credit no longer exists");
+        assertEquals(
+                "Optional[Account[balance=500]]",
+                read(old, release("record Account(@JsonAlias(\"credit\") long balance) {}", writer)));
     }
 
     @ParameterizedTest
@@ -390,13 +452,20 @@ class JacksonReleasesTest {
     private KryoCodec release(String source, KryoCodec... earlier) {
         var system = org.apache.pekko.actor.ActorSystem.create(
                 "release",
-                ConfigFactory.parseString("pekko.actor.serialization-bindings.Account = jackson-json"),
+                ConfigFactory.parseString(
+                        migrationOf(compile(source)) + "pekko.actor.serialization-bindings.Account = jackson-json"),
                 compile(source).getClassLoader());
         systems.add(system);
         Stream.of(earlier)
                 .forEach(each ->
                         KryoCodec.get(system).versions().restore(each.versions().toBytes()));
         return KryoCodec.get(system);
+    }
+
+    private static String migrationOf(Class<?> type) {
+        return type.getResource("Account$Migration.class") == null
+                ? ""
+                : "pekko.serialization.jackson.migrations.Account = \"Account$Migration\"\n";
     }
 
     private Class<?> compile(String source) {
@@ -406,6 +475,7 @@ class JacksonReleasesTest {
                 Path file = Files.writeString(
                         classes.resolve("Account.java"),
                         "import java.util.*; import com.fasterxml.jackson.annotation.*; import org.uitto.kryo.*; "
+                                + "import com.fasterxml.jackson.databind.*; import com.fasterxml.jackson.databind.node.*; "
                                 + source);
                 assertEquals(
                         0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", file.toString()));
@@ -435,7 +505,7 @@ class JacksonReleasesTest {
     }
 
     private ActorSystem<Void> startNode(String node, Class<?> type) {
-        return withClass(type, () -> cluster.startNode(node, """
+        return withClass(type, () -> cluster.startNode(node, migrationOf(type) + """
         uitto.journal { directory = "%1$s/journal", segment-size = 1 MiB, reserve = 1 MiB }
         uitto.snapshot-store.directory = "%1$s/snapshots"
         """.formatted(folder.resolve(node))));

@@ -31,7 +31,7 @@ public record JacksonMapper(Serializer serializer, Object mapper) {
     private static final int LZ4_MAGIC = 0x87D96DF6;
 
     /** Returns whether {@code serializer} is one of Pekko's two. Another subclass of their base class may write anything. */
-    static boolean isUsedBy(Serializer serializer) {
+    public static boolean isUsedBy(Serializer serializer) {
         return SERIALIZERS.contains(serializer.getClass().getName());
     }
 

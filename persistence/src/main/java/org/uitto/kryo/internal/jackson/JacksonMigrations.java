@@ -44,6 +44,8 @@ public final class JacksonMigrations {
     /** Whether a stored format is newer than the one that this node writes, by these two. */
     private final Map<List<Format>, Boolean> newer = new ConcurrentHashMap<>();
 
+    private final Map<List<Object>, Boolean> lacking = new ConcurrentHashMap<>();
+
     /** Creates an instance that records its findings in {@code versions}. */
     public JacksonMigrations(ExtendedActorSystem system, ClassVersions versions, JacksonVersionCheck structures) {
         this.structures = structures;
@@ -147,14 +149,25 @@ public final class JacksonMigrations {
                 found -> migrationsIn(found.settings(system)).get(JacksonMapper.classNameIn(stored.manifest)));
         boolean isNewer = versionIn(stored.manifest)
                 > migration.map(this::currentVersionOf).orElse(versionIn(own.manifest));
-        if (isNewer && mapper.isPresent() && migration.isEmpty() && !hasMigration(className)) {
+        if (isNewer && lacksMigration(stored, className)) {
             LoggerFactory.getLogger(JacksonMigrations.class)
                     .warn(
-                            "This node has no JacksonMigration for \"{}\", so it writes version 1, which nodes with the migration"
+                            "This node has no JacksonMigration for \"{}\", so it may misread such data, and writes version 1, which nodes with the migration"
                                     + " transform again. Keep a migration with its currentVersion; see docs/guide/schema-evolution.md.",
                             stored.manifest);
         }
         return isNewer;
+    }
+
+    /** Returns whether Jackson data has a version for which this node has no migration. Pekko then reads it as version 1. */
+    public boolean lacksMigration(Format stored, String className) {
+        return stored.manifest.indexOf('#') >= 0
+                && lacking.computeIfAbsent(
+                        List.of(stored, className),
+                        unused -> versionIn(stored.manifest) > 1
+                                && JacksonMapper.isUsedBy(stored.serializer)
+                                && !hasMigration(JacksonMapper.classNameIn(stored.manifest))
+                                && !hasMigration(className));
     }
 
     /** Returns the version that {@code serializer} writes for a class; 1 unless it is Jackson's and has a migration. */

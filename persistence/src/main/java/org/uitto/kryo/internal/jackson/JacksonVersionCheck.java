@@ -71,7 +71,7 @@ public final class JacksonVersionCheck {
             this.mapper = mapper;
             this.type = value.getClass();
             this.manifest = Serializers.manifestFor(mapper.serializer(), value);
-            this.prefix = type.getName() + SEPARATOR + JacksonMigrations.versionIn(manifest) + SEPARATOR;
+            this.prefix = prefixOf(type, manifest);
         }
 
         void describe() {
@@ -185,6 +185,16 @@ public final class JacksonVersionCheck {
                     prefix + String.join(SEPARATOR, difference.path()),
                     String.join(".", difference.path()) + " of " + type.getName());
         }
+    }
+
+    private static String prefixOf(Class<?> type, String manifest) {
+        return type.getName() + SEPARATOR + JacksonMigrations.versionIn(manifest) + SEPARATOR;
+    }
+
+    /** Returns whether a release has recorded this version of a class. Releases on Uitto 0.5 and earlier have not. */
+    public boolean isRecorded(Class<?> type, String manifest) {
+        return !facts.find(ClassFacts.Kind.JACKSON_STRUCTURE, prefixOf(type, manifest))
+                .isEmpty();
     }
 
     /** Records the class of {@code value}, if its serializer is Jackson's. */

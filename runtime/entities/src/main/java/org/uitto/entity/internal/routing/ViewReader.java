@@ -26,7 +26,9 @@ import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.schema.MessageListener;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException.ViewUnavailable;
 
@@ -70,7 +72,7 @@ public final class ViewReader<Value> {
         KryoCodec codec = KryoCodec.get(router.node().system());
         return new ViewReader<>(router, view.typeKey(), view.name(), view.version(), stored -> {
             try {
-                return (Value) stored.value(codec);
+                return (Value) stored.value(codec, (MessageListener<Omission>) codec::logOmission);
             } catch (KryoSerializationException e) {
                 throw new IllegalStateException(
                         "This process cannot read a value of " + view + ": " + e.getMessage(), e);

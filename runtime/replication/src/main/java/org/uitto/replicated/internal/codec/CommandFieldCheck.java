@@ -7,12 +7,13 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.schema.MessageListener;
 import org.uitto.kryo.internal.schema.RemovalListener;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /** Listens while a command is read, and decides whether it satisfies {@link RequiresAllFields}. Not thread-safe. */
-public final class CommandFieldCheck implements Consumer<Omission>, RemovalListener {
+public final class CommandFieldCheck implements MessageListener<Omission>, RemovalListener {
     private final SerializerBindings bindings;
     private final Consumer<Omission> logger;
     private @Nullable Omission skipped;

@@ -34,7 +34,7 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.UnreadableBytesException;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.schema.ClassVersions;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.schema.MessageListener;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.RequiresAllFields;
@@ -326,6 +326,15 @@ public final class ValueCodec {
 
     /** Reads the single value that {@link #write} has written to {@code bytes}. */
     public Object readSingle(ByteString bytes) throws CodecException {
+        return readSingle(bytes, omissionLogger);
+    }
+
+    /** Like {@link #readSingle(ByteString)}, for a reply that another release may have written. */
+    public Object readReply(ByteString bytes) throws CodecException {
+        return readSingle(bytes, (MessageListener<Omission>) this::logOmission);
+    }
+
+    private Object readSingle(ByteString bytes, Consumer<Omission> omissions) throws CodecException {
         Input input = new Input(bytes.toArrayUnsafe());
         ClassShapes writtenAs = schemasAfter(input, 1);
         try {
@@ -333,7 +342,7 @@ public final class ValueCodec {
         } catch (UnreadableBytesException e) {
             throw new CodecException("A stored value cannot be read: " + e.getMessage(), e);
         }
-        return read(input, writtenAs, omissionLogger);
+        return read(input, writtenAs, omissions);
     }
 
     /** Returns {@code bytes}, a single value from {@link #write}, with {@code more} added to its schemas. */
@@ -454,12 +463,7 @@ public final class ValueCodec {
     Object deserialized(int serializerId, String manifest, byte[] bytes, Consumer<Omission> omissions)
             throws UnreadableBytesException {
         Object value = bindings.fromBinary(serializerId, manifest, bytes);
-        bindings.compareVersion(
-                value,
-                serializerId,
-                manifest,
-                bytes,
-                omissions instanceof VersionListener<Omission> listener ? listener : null);
+        bindings.checkRead(value, serializerId, manifest, bytes, omissions);
         return errors.restore(value, bytes);
     }
 }

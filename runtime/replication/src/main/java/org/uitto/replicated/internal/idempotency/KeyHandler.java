@@ -151,7 +151,7 @@ final class KeyHandler {
             } else if (outcome.reply().length > 0) {
                 try {
                     return new Step.Reply(
-                            replyTo.original, codec.readSingle(ByteString.fromArrayUnsafe(outcome.reply())));
+                            replyTo.original, codec.readReply(ByteString.fromArrayUnsafe(outcome.reply())));
                 } catch (CodecException e) {
                     throw unanswerable(outcome, "its reply cannot be deserialized: " + e.getMessage());
                 }

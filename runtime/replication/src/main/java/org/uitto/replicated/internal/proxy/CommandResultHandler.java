@@ -88,7 +88,7 @@ record CommandResultHandler(
 
     private void reply(PendingCommand command, Replied replied) {
         try {
-            deliver(command, codec.readSingle(replied.value()));
+            deliver(command, codec.readReply(replied.value()));
         } catch (CodecException e) {
             failures.failUnreadableReply(command, e);
         }

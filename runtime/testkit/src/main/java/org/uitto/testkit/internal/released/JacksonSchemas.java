@@ -81,7 +81,8 @@ record JacksonSchemas(ExtendedActorSystem system) {
                 ? new JacksonStructure(mapper).skippedMigration(line.group(4), type)
                 : Optional.of(String.join("; ", differences)
                         + ". Declare an old name with @JsonAlias, and a removed property with @Removed; or "
-                        + migrate + " convert the data.");
+                        + migrate
+                        + " convert the data. A rolling update then needs two releases; see docs/operate/releases.md.");
     }
 
     private static int versionOf(Optional<JacksonObject> migration, String method) {

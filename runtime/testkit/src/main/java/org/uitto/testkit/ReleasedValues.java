@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.kryo.Omission;
@@ -141,9 +142,11 @@ public final class ReleasedValues {
         });
         if (!lines.isEmpty()) {
             append(lines);
-            throw new AssertionError(
-                    file + " had " + String.join(", ", missing)
-                            + ", and was extended. Commit the file; from now on this check verifies that your classes can read such data.");
+            throw new AssertionError(file + " had " + String.join(", ", missing)
+                    + ", and was extended. Commit the file; from now on this check verifies that your classes can read such data."
+                    + schemas.renamesIn(lines, stored.schemas.values()).stream()
+                            .map(text -> "\n" + text)
+                            .collect(Collectors.joining()));
         }
     }
 

@@ -309,6 +309,16 @@ class ReleasedSchemasTest {
                 List.of(read.customer, read.tip, read.items, read.paid, read.isAdded));
     }
 
+    @Test
+    void aRenameWithAnAliasNamesTheReleaseThatMustPrecedeIt() throws IOException {
+        release(check("", Cart.class));
+        edit("$Cart#", "$NextCart#");
+
+        String message = "" + assertThrows(AssertionError.class, check("", NextCart.class)::check);
+
+        assertTrue(message.contains("need a release with @JsonAlias(\"quantity\")"), message);
+    }
+
     record Shelf(Map<String, Long> counts, List<String> tags, Collection<? extends Integer> ids, Integer size) {}
 
     record NarrowShelf(

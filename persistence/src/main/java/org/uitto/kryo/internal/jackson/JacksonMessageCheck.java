@@ -1,18 +1,17 @@
 package org.uitto.kryo.internal.jackson;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.Serializer;
 import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.kryo.internal.jackson.UnknownPropertyFinder.Unknown;
 
 /**
  * Finds the properties that Jackson has skipped in a message. Unlike {@link JacksonVersionCheck}, it does not know the structure of the
@@ -20,7 +19,7 @@ import org.uitto.kryo.internal.jackson.UnknownPropertyFinder.Unknown;
  */
 public final class JacksonMessageCheck {
     private final ExtendedActorSystem system;
-    private final Map<Serializer, UnknownPropertyFinder> finders = new ConcurrentHashMap<>();
+    private final Map<Class<?>, String> structures = new ConcurrentHashMap<>();
     private final Set<Class<?>> warned = ConcurrentHashMap.newKeySet();
 
     public JacksonMessageCheck(ExtendedActorSystem system) {
@@ -34,36 +33,32 @@ public final class JacksonMessageCheck {
      * @return why it is refused: an object in it has an unknown property and lacks a known one, as after a rename
      */
     public Optional<String> check(Object value, Serializer serializer, byte[] bytes, Consumer<String> skipped) {
-        for (Unknown unknown : skippedIn(value, serializer, bytes)) {
-            if (unknown.renamedFrom().isPresent()) {
-                return Optional.of("The data has the unknown property " + unknown.property() + ", and lacks "
-                        + unknown.renamedFrom().get()
+        for (SkippedProperty property : skippedIn(value, serializer, bytes)) {
+            String text = property.name() + " of " + value.getClass().getName();
+            if (property.missing().isPresent()) {
+                return Optional.of("The data has the unknown property " + text + ", and lacks "
+                        + property.missing().get()
                         + ". If that is a rename, first deploy a release that reads both names with @JsonAlias. List a removed property in @Removed."
                         + " If the data is newer, update this node.");
-            } else if (unknown.hasValue()) {
-                skipped.accept(unknown.property());
             }
+            skipped.accept(text);
         }
         return Optional.empty();
     }
 
-    private Set<Unknown> skippedIn(Object value, Serializer serializer, byte[] bytes) {
+    private List<SkippedProperty> skippedIn(Object value, Serializer serializer, byte[] bytes) {
         try {
             byte[] rewritten =
                     Serialization$.MODULE$.withTransportInformation(system, () -> serializer.toBinary(value));
-            if (Arrays.equals(bytes, rewritten)) {
-                return Set.of();
+            if (Arrays.equals(bytes, rewritten) || differOnlyInOrder(bytes, rewritten)) {
+                return List.of();
             }
-            UnknownPropertyFinder finder = finders.computeIfAbsent(serializer, UnknownPropertyFinder::new);
-            Set<Unknown> unknown = finder.find(bytes, value.getClass());
-            if (!unknown.isEmpty()) {
-                // This release also writes type ids and computed properties, which no field reads.
-                Set<String> written = finder.find(rewritten, value.getClass()).stream()
-                        .map(Unknown::property)
-                        .collect(Collectors.toSet());
-                unknown.removeIf(each -> written.contains(each.property()));
-            }
-            return unknown;
+            JacksonMapper mapper = JacksonMapper.of(serializer).orElseThrow();
+            return SkippedProperty.between(
+                    mapper.readTree(bytes),
+                    mapper.readTree(rewritten),
+                    () -> structures.computeIfAbsent(
+                            value.getClass(), type -> new JacksonStructure(mapper).describeWithFormerNames(type)));
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             if (warned.add(value.getClass())) {
@@ -73,7 +68,20 @@ public final class JacksonMessageCheck {
                                 value.getClass().getName(),
                                 e);
             }
-            return Set.of();
+            return List.of();
         }
+    }
+
+    /** A set may be written in another order than it was read. */
+    private static boolean differOnlyInOrder(byte[] received, byte[] rewritten) {
+        if (received.length != rewritten.length) {
+            return false;
+        }
+        int[] counts = new int[1 << Byte.SIZE];
+        for (int i = 0; i < received.length; i++) {
+            counts[Byte.toUnsignedInt(received[i])]++;
+            counts[Byte.toUnsignedInt(rewritten[i])]--;
+        }
+        return Arrays.stream(counts).allMatch(count -> count == 0);
     }
 }

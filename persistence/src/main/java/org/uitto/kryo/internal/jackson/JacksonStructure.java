@@ -35,6 +35,9 @@ public final class JacksonStructure {
     /** Classes that all refer to each other have a description of exponential size. */
     private static final int MAX_OBJECTS = 20_000;
 
+    private static final Pattern ALIAS = Pattern.compile(Pattern.quote(FORMER) + "([^\"]+)\":\"([^\"]+)\"");
+    private static final String NUMBER_OR_BOOLEAN =
+            "(?i:(java\\.lang\\.)?(boolean|byte|short|int|integer|long|float|double)|java\\.math\\.Big\\w+)";
     private static final String REMOVED = "org.uitto.kryo.Removed";
     private static final String ELEMENT = "[]";
     private static final String SET_ELEMENT = "[set]";
@@ -84,9 +87,7 @@ public final class JacksonStructure {
 
     /** Returns whether a description has this alias at any depth. */
     static boolean hasAlias(String description, String name) {
-        return Pattern.compile(Pattern.quote(FORMER + name + "\":\"") + "[^\"]")
-                .matcher(description)
-                .find();
+        return aliasesIn(description).anyMatch(alias -> alias.getKey().equals(name));
     }
 
     /** Returns whether a description declares this name as removed at any depth. */
@@ -101,6 +102,27 @@ public final class JacksonStructure {
 
     static boolean hasProperty(String description, String name) {
         return description.contains('"' + name + "\":");
+    }
+
+    static boolean hasNumberOrBoolean(String description, String name) {
+        return Pattern.compile(Pattern.quote('"' + name + "\":\"") + NUMBER_OR_BOOLEAN + '"')
+                .matcher(description)
+                .find();
+    }
+
+    /** Returns the aliases in a description at any depth, each with the name of its property. */
+    static Stream<Map.Entry<String, String>> aliasesIn(String description) {
+        return ALIAS.matcher(description).results().map(alias -> Map.entry(alias.group(1), alias.group(2)));
+    }
+
+    /** Returns the properties of {@code type} that its earlier descriptions have only under one of their aliases. */
+    public List<String> renamedSince(List<String> stored, Class<?> type) {
+        String all = String.join("", stored);
+        return aliasesIn(describeWithFormerNames(type))
+                .filter(alias -> hasProperty(all, alias.getKey()) && !hasProperty(all, alias.getValue()))
+                .map(Map.Entry::getValue)
+                .distinct()
+                .toList();
     }
 
     /** Describes a property of a description that {@code type} has removed, if a migration from it may have been skipped. */

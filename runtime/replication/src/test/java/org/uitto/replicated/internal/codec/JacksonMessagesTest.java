@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +62,23 @@ class JacksonMessagesTest {
 
     record Split(Map<String, List<Payment>> parts) implements Payment {}
 
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Sparse(long cents, String note) implements Json {}
+
+    @JsonFormat(with = JsonFormat.Feature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
+    record AnyCase(long cents) implements Json {}
+
+    @Removed("tip")
+    record Tipped(long tip) implements Json {}
+
+    record Note(String text) implements Json {}
+
+    record Holder(@JsonDeserialize(as = Deposit.class) Json content) implements Json {}
+
+    static final class Switch implements Json {
+        boolean enabled = true;
+    }
+
     private final ValueCodec codec = new ValueCodec(KIT.system());
     private final List<String> skipped = new ArrayList<>();
 
@@ -74,6 +94,11 @@ class JacksonMessagesTest {
         Order     | {'amount':5,'charge':1,'total':6} | lacks fee
         Card      | {'type':'card','amount':5} | lacks cents
         Split     | {'type':'split','parts':{'a':[{'type':'card','cents':1},{'type':'card','amount':5}]}} | lacks cents
+        Holder    | {'content':{'amount':5}} | lacks cents
+        Switch    | {'on':false} | lacks enabled
+        Note      | {'body':'0'} | lacks text
+        Order     | {'amount':5,'charge':5,'total':10} | lacks fee
+        Order     | {'amount':5,'fee':1,'note':'a'} | lacks total
         Deposit#2 | {'cents':5} | no JacksonMigration
         """)
     void refusesAMessageThatItsClassMayMisread(String type, String json, String reason) {
@@ -85,10 +110,13 @@ class JacksonMessagesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         Deposit | {} | []
+        Sparse  | {'cents':5,'fee':1,'tags':[]} | [fee]
+        AnyCase | {'CENTS':5} | []
+        Tipped  | {'fee':1} | [fee]
         Deposit | {'fee':0,'note':null} | []
         Deposit | {'cents':5,'fee':1} | [fee]
         Order   | {'amount':5,'tip':1,'total':6} | []
-        Order   | {'amount':5,'fee':1,'note':'a'} | [note]
+        Order   | {'amount':5,'fee':1,'note':'a','total':6} | [note]
         Card    | {'type':'card'} | []
         Split   | {'type':'split','parts':{'a':[{'type':'card'},{'type':'split'}]}} | []
         """)

@@ -2,6 +2,7 @@ package org.uitto.testkit.internal.released;
 
 import com.typesafe.config.Config;
 import java.io.NotSerializableException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -26,6 +27,22 @@ record JacksonSchemas(ExtendedActorSystem system) {
                         + versionOf(migrationOf(mapper, type.getName()), "currentVersion")
                         + " " + mapper.serializer().identifier() + " "
                         + new JacksonStructure(mapper).describe(type));
+    }
+
+    /** Returns a warning for each property of a new line that has another name in the {@code recorded} ones. */
+    List<String> renamesIn(Matcher line, Collection<String> recorded) {
+        String className = line.group(1);
+        List<String> earlier = recorded.stream()
+                .filter(each -> each.startsWith("jackson " + className + "#"))
+                .toList();
+        return load(className)
+                .flatMap(type -> mapperOf(type).map(mapper -> new JacksonStructure(mapper).renamedSince(earlier, type)))
+                .orElse(List.of())
+                .stream()
+                .map(name -> className + " now writes a property as \"" + name
+                        + "\". Before a rolling update, all nodes and clients need a release with @JsonAlias(\"" + name
+                        + "\") on the old property; see docs/operate/releases.md.")
+                .toList();
     }
 
     private Optional<JacksonMapper> mapperOf(Class<?> type) {

@@ -70,6 +70,15 @@ public final class ReleasedSchemas {
         return lines.stream().filter(line -> !known.contains(contentOf(line))).toList();
     }
 
+    /** Describes the renames in {@code newLines} that the earlier releases may be unable to read. */
+    public List<String> renamesIn(List<String> newLines, Collection<String> recorded) {
+        return newLines.stream()
+                .map(JacksonSchemas.LINE::matcher)
+                .filter(Matcher::matches)
+                .flatMap(line -> jackson.renamesIn(line, recorded).stream())
+                .toList();
+    }
+
     private static String contentOf(String line) {
         Matcher kryo = KRYO_LINE.matcher(line);
         return kryo.matches() ? kryo.group(2) + kryo.group(3) : line;

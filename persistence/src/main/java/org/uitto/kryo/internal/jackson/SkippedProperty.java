@@ -1,0 +1,109 @@
+package org.uitto.kryo.internal.jackson;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A property whose value is gone after Jackson has read it and written it again. Comparing the two {@linkplain JacksonMapper#readTree trees}
+ * also covers builders and custom deserializers, whose names no declared type shows.
+ *
+ * @param missing a property that the data lacks in the same place, and to which the value may belong
+ */
+record SkippedProperty(String name, Optional<String> missing) {
+
+    /** @param structure returns the class's description with its former names; called only if a property is gone */
+    static List<SkippedProperty> between(
+            @Nullable Object received, @Nullable Object rewritten, Supplier<String> structure) {
+        List<SkippedProperty> found = new ArrayList<>();
+        compare(Collections.singletonList(received), Collections.singletonList(rewritten), structure, found);
+        return found;
+    }
+
+    /** Compares all nodes of one place at once, because a set may be written in another order. */
+    private static void compare(
+            List<?> received, List<?> rewritten, Supplier<String> structure, List<SkippedProperty> found) {
+        Map<String, List<@Nullable Object>> before = propertiesOf(received, new LinkedHashMap<>());
+        Map<String, List<@Nullable Object>> after = propertiesOf(rewritten, new LinkedHashMap<>());
+        Map<String, List<?>> missing = surplusOf(after, before);
+        missing.keySet()
+                .removeIf(name -> JacksonStructure.hasRemoved(structure.get(), name)
+                        || JacksonStructure.aliasesIn(structure.get())
+                                .anyMatch(
+                                        alias -> alias.getValue().equals(name) && before.containsKey(alias.getKey())));
+        Set<String> moved = valuesIn(missing); // A deserializer may accept other names than the declared ones.
+        surplusOf(before, after).forEach((name, nodes) -> {
+            if (JacksonStructure.hasAlias(structure.get(), name)
+                    || JacksonStructure.hasRemoved(structure.get(), name)) {
+                return;
+            }
+            Set<String> lost = valuesIn(nodes);
+            lost.removeAll(moved);
+            lost.removeAll(valuesIn(after.get(name)));
+            boolean hasValue = !JacksonDifferences.ZEROS.containsAll(lost)
+                    || (!lost.isEmpty() && nodes.stream().anyMatch(SkippedProperty::isString));
+            Optional<String> target = missing.keySet().stream()
+                    .filter(other -> hasValue
+                            || (!lost.isEmpty() && hasOtherDefault(other, missing.get(other), structure.get())))
+                    .findFirst();
+            if (hasValue || target.isPresent()) {
+                found.add(new SkippedProperty(name, target));
+            }
+        });
+        before.forEach((name, nodes) -> {
+            if (after.containsKey(name)) {
+                compare(nodes, after.get(name), structure, found);
+            }
+        });
+    }
+
+    private static boolean isString(@Nullable Object node) {
+        return String.valueOf(node).startsWith("\"");
+    }
+
+    /** Returns whether a number or a boolean is not 0 or false when it is absent: it is boxed or optional, or has an initializer. */
+    private static boolean hasOtherDefault(String name, @Nullable List<?> nodes, String structure) {
+        Set<String> defaults = valuesIn(nodes);
+        return defaults.isEmpty()
+                ? JacksonStructure.hasNumberOrBoolean(structure, name)
+                : defaults.stream().anyMatch(value -> !value.equals("0") && value.matches("true|-?[\\d.]+"));
+    }
+
+    /** Adds the properties of the objects among {@code nodes}, also of those in arrays, to {@code byName}, and returns it. */
+    private static Map<String, List<@Nullable Object>> propertiesOf(
+            List<?> nodes, Map<String, List<@Nullable Object>> byName) {
+        for (Object node : nodes) {
+            if (node instanceof Map<?, ?> object) {
+                object.forEach((name, value) -> byName.computeIfAbsent(name.toString(), any -> new ArrayList<>())
+                        .add(value));
+            } else if (node instanceof List<?> elements) {
+                propertiesOf(elements, byName);
+            }
+        }
+        return byName;
+    }
+
+    /** Returns the properties that occur more often in {@code first}. */
+    private static Map<String, List<?>> surplusOf(
+            Map<String, List<@Nullable Object>> first, Map<String, List<@Nullable Object>> second) {
+        Map<String, List<?>> surplus = new LinkedHashMap<>(first);
+        surplus.entrySet()
+                .removeIf(each -> each.getValue().size()
+                        <= second.getOrDefault(each.getKey(), new ArrayList<>()).size());
+        return surplus;
+    }
+
+    private static Set<String> valuesIn(@Nullable Object node) {
+        return JacksonDifferences.valuesIn(node)
+                .filter(value -> !value.equals("null"))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+}

@@ -164,10 +164,14 @@ public final class JacksonDifferences {
 
     /** Returns the single values in a node, at any depth. */
     static Stream<String> valuesIn(@Nullable Object node) {
+        return leavesOf(node).map(JacksonDifferences::textOf);
+    }
+
+    static Stream<?> leavesOf(@Nullable Object node) {
         Object content = node instanceof Map<?, ?> map ? map.values() : node;
         return content instanceof Collection<?> items
-                ? items.stream().flatMap(JacksonDifferences::valuesIn)
-                : Stream.of(textOf(node));
+                ? items.stream().flatMap(JacksonDifferences::leavesOf)
+                : Collections.singleton(node).stream();
     }
 
     /** Returns the same text for a number of any type, and for a string with it. */

@@ -20,6 +20,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 public final class JacksonMessageCheck {
     private final ExtendedActorSystem system;
     private final Map<Class<?>, String> structures = new ConcurrentHashMap<>();
+    private final Map<Class<?>, FormerProperties> formerProperties = new ConcurrentHashMap<>();
     private final Set<Class<?>> warned = ConcurrentHashMap.newKeySet();
 
     public JacksonMessageCheck(ExtendedActorSystem system) {
@@ -36,10 +37,11 @@ public final class JacksonMessageCheck {
         for (SkippedProperty property : skippedIn(value, serializer, bytes)) {
             String text = property.name() + " of " + value.getClass().getName();
             if (property.missing().isPresent()) {
-                return Optional.of("The data has the unknown property " + text + ", and lacks "
-                        + property.missing().get()
-                        + ". If that is a rename, first deploy a release that reads both names with @JsonAlias. List a removed property in @Removed."
-                        + " If the data is newer, update this node.");
+                return Optional.of(
+                        "The data has the unknown property " + text + ", and lacks "
+                                + property.missing().get()
+                                + ". If that is a rename, first deploy a release that reads both names with @JsonAlias. List a removed property in @Removed."
+                                + " If the data is newer, update this node. If the change is already declared, see \"Jackson classes\" in docs/reference/class-changes.md.");
             }
             skipped.accept(text);
         }
@@ -54,11 +56,13 @@ public final class JacksonMessageCheck {
                 return List.of();
             }
             JacksonMapper mapper = JacksonMapper.of(serializer).orElseThrow();
+            FormerProperties former =
+                    formerProperties.computeIfAbsent(value.getClass(), type -> new FormerProperties(mapper, type));
             return SkippedProperty.between(
-                    mapper.readTree(bytes),
-                    mapper.readTree(rewritten),
+                    former.normalize(mapper.readTree(bytes)),
+                    former.normalize(mapper.readTree(rewritten)),
                     () -> structures.computeIfAbsent(
-                            value.getClass(), type -> new JacksonStructure(mapper).describeWithFormerNames(type)));
+                            value.getClass(), type -> new JacksonStructure(mapper).describe(type)));
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             if (warned.add(value.getClass())) {

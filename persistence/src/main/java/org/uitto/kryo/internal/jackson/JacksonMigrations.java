@@ -159,15 +159,15 @@ public final class JacksonMigrations {
         return isNewer;
     }
 
-    /** Returns whether Jackson data has a version for which this node has no migration. Pekko then reads it as version 1. */
+    /** Returns whether Jackson data has a version for which its serializer has no migration. Pekko then reads it as version 1. */
     public boolean lacksMigration(Format stored, String className) {
         return stored.manifest.indexOf('#') >= 0
                 && lacking.computeIfAbsent(
                         List.of(stored, className),
                         unused -> versionIn(stored.manifest) > 1
                                 && JacksonMapper.isUsedBy(stored.serializer)
-                                && !hasMigration(JacksonMapper.classNameIn(stored.manifest))
-                                && !hasMigration(className));
+                                && !hasMigration(stored.serializer, JacksonMapper.classNameIn(stored.manifest))
+                                && !hasMigration(stored.serializer, className));
     }
 
     /** Returns the version that {@code serializer} writes for a class; 1 unless it is Jackson's and has a migration. */
@@ -192,7 +192,11 @@ public final class JacksonMigrations {
     /** Returns whether a Jackson serializer has a migration for this class. One that writes no class names has it for a supertype. */
     public boolean hasMigration(String className) {
         return CollectionConverters.asJava(SerializationExtension.get(system).serializerByIdentity()).values().stream()
-                .flatMap(serializer -> JacksonMapper.of(serializer).stream())
+                .anyMatch(serializer -> hasMigration(serializer, className));
+    }
+
+    private boolean hasMigration(Serializer serializer, String className) {
+        return JacksonMapper.of(serializer).stream()
                 .map(mapper -> mapper.settings(system))
                 .anyMatch(settings -> migrationsIn(settings).keySet().stream()
                         .anyMatch(name -> name.equals(className)

@@ -111,7 +111,7 @@ public final class JacksonStructure {
     }
 
     /** Returns the aliases in a description at any depth, each with the name of its property. */
-    static Stream<Map.Entry<String, String>> aliasesIn(String description) {
+    private static Stream<Map.Entry<String, String>> aliasesIn(String description) {
         return ALIAS.matcher(description).results().map(alias -> Map.entry(alias.group(1), alias.group(2)));
     }
 

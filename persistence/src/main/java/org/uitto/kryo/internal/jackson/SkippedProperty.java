@@ -2,14 +2,15 @@ package org.uitto.kryo.internal.jackson;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 record SkippedProperty(String name, Optional<String> missing) {
 
-    /** @param structure returns the class's description with its former names; called only if a property is gone */
+    /**
+     * Compares two {@linkplain FormerProperties#normalize normalized} trees.
+     *
+     * @param structure returns the class's description; called only if a property is gone
+     */
     static List<SkippedProperty> between(
             @Nullable Object received, @Nullable Object rewritten, Supplier<String> structure) {
         List<SkippedProperty> found = new ArrayList<>();
@@ -34,22 +39,19 @@ record SkippedProperty(String name, Optional<String> missing) {
         Map<String, List<@Nullable Object>> before = propertiesOf(received, new LinkedHashMap<>());
         Map<String, List<@Nullable Object>> after = propertiesOf(rewritten, new LinkedHashMap<>());
         Map<String, List<?>> missing = surplusOf(after, before);
-        missing.keySet()
-                .removeIf(name -> JacksonStructure.hasRemoved(structure.get(), name)
-                        || JacksonStructure.aliasesIn(structure.get())
-                                .anyMatch(
-                                        alias -> alias.getValue().equals(name) && before.containsKey(alias.getKey())));
-        Set<String> moved = valuesIn(missing); // A deserializer may accept other names than the declared ones.
+        // A deserializer may accept other names than the declared ones.
+        Map<String, Integer> moved = new HashMap<>();
+        missing.forEach((name, nodes) -> surplusValues(nodes, before.get(name))
+                .forEach((value, count) -> moved.merge(value, count, Integer::sum)));
         surplusOf(before, after).forEach((name, nodes) -> {
-            if (JacksonStructure.hasAlias(structure.get(), name)
-                    || JacksonStructure.hasRemoved(structure.get(), name)) {
-                return;
-            }
-            Set<String> lost = valuesIn(nodes);
-            lost.removeAll(moved);
-            lost.removeAll(valuesIn(after.get(name)));
+            Set<String> lost = new HashSet<>();
+            surplusValues(nodes, after.get(name)).forEach((value, count) -> {
+                if (moved.merge(value, -count, Integer::sum) < 0) {
+                    lost.add(value);
+                }
+            });
             boolean hasValue = !JacksonDifferences.ZEROS.containsAll(lost)
-                    || (!lost.isEmpty() && nodes.stream().anyMatch(SkippedProperty::isString));
+                    || (!lost.isEmpty() && JacksonDifferences.leavesOf(nodes).anyMatch(SkippedProperty::isString));
             Optional<String> target = missing.keySet().stream()
                     .filter(other -> hasValue
                             || (!lost.isEmpty() && hasOtherDefault(other, missing.get(other), structure.get())))
@@ -71,7 +73,7 @@ record SkippedProperty(String name, Optional<String> missing) {
 
     /** Returns whether a number or a boolean is not 0 or false when it is absent: it is boxed or optional, or has an initializer. */
     private static boolean hasOtherDefault(String name, @Nullable List<?> nodes, String structure) {
-        Set<String> defaults = valuesIn(nodes);
+        List<String> defaults = valuesIn(nodes);
         return defaults.isEmpty()
                 ? JacksonStructure.hasNumberOrBoolean(structure, name)
                 : defaults.stream().anyMatch(value -> !value.equals("0") && value.matches("true|-?[\\d.]+"));
@@ -101,9 +103,19 @@ record SkippedProperty(String name, Optional<String> missing) {
         return surplus;
     }
 
-    private static Set<String> valuesIn(@Nullable Object node) {
-        return JacksonDifferences.valuesIn(node)
-                .filter(value -> !value.equals("null"))
-                .collect(Collectors.toCollection(HashSet::new));
+    /** Returns the values that occur more often in {@code first}, and how much more often. */
+    private static Map<String, Integer> surplusValues(List<?> first, @Nullable List<?> second) {
+        Map<String, Integer> counts = new HashMap<>();
+        valuesIn(first).forEach(value -> counts.merge(value, 1, Integer::sum));
+        valuesIn(second).forEach(value -> counts.merge(value, -1, Integer::sum));
+        counts.values().removeIf(count -> count <= 0);
+        return counts;
+    }
+
+    private static List<String> valuesIn(@Nullable Object node) {
+        return JacksonDifferences.leavesOf(node)
+                .filter(Objects::nonNull)
+                .map(JacksonDifferences::textOf)
+                .toList();
     }
 }

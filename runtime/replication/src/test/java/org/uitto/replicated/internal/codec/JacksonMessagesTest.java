@@ -11,6 +11,8 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -34,8 +37,10 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 /** Reads the commands and replies that other releases of a Jackson class write. */
 class JacksonMessagesTest {
     private static final int JACKSON_JSON = 31;
-    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(
-            "pekko.actor.serialization-bindings.\"" + Json.class.getName() + "\" = jackson-json"));
+    private static final ActorTestKit KIT =
+            ActorTestKit.create(ConfigFactory.parseString("pekko.actor.serialization-bindings.\"" + Json.class.getName()
+                    + "\" = jackson-json\n" + "pekko.serialization.jackson.jackson-cbor.migrations.\""
+                    + Note.class.getName() + "\" = \"" + Version2.class.getName() + "\""));
 
     interface Json {}
 
@@ -54,11 +59,15 @@ class JacksonMessagesTest {
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
     @JsonSubTypes({
         @JsonSubTypes.Type(value = Card.class, name = "card"),
+        @JsonSubTypes.Type(value = Cash.class, name = "cash"),
         @JsonSubTypes.Type(value = Split.class, name = "split")
     })
     sealed interface Payment extends Json {}
 
     record Card(long cents) implements Payment {}
+
+    @Removed("tip")
+    record Cash(@JsonAlias("amount") long cents) implements Payment {}
 
     record Split(Map<String, List<Payment>> parts) implements Payment {}
 
@@ -75,8 +84,53 @@ class JacksonMessagesTest {
 
     record Holder(@JsonDeserialize(as = Deposit.class) Json content) implements Json {}
 
+    record Basket(Order order, @JsonAlias("credit") Deposit deposit, List<Payment> payments) implements Json {}
+
+    static final class Flat implements Json {
+        @JsonUnwrapped(prefix = "order.")
+        Order order;
+
+        long cents;
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
+    @JsonSubTypes({@JsonSubTypes.Type(ByAir.class), @JsonSubTypes.Type(ByRoad.class)})
+    sealed interface Route {}
+
+    record ByAir(String airport, long fee) implements Route {}
+
+    @Removed("toll")
+    record ByRoad(String road, long miles) implements Route {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+    @JsonSubTypes({
+        @JsonSubTypes.Type(value = Box.class, name = "box"),
+        @JsonSubTypes.Type(value = Letter.class, name = "letter")
+    })
+    sealed interface Parcel {}
+
+    @Removed("size")
+    record Box(long grams) implements Parcel {}
+
+    record Letter(long grams) implements Parcel {}
+
+    record Delivery(Route route, Parcel parcel) implements Json {}
+
     static final class Switch implements Json {
         boolean enabled = true;
+    }
+
+    /** Configured only for the serializer that these tests do not use. */
+    public static final class Version2 extends JacksonMigration {
+        @Override
+        public int currentVersion() {
+            return 2;
+        }
+
+        @Override
+        public JsonNode transform(int fromVersion, JsonNode json) {
+            return json;
+        }
     }
 
     private final ValueCodec codec = new ValueCodec(KIT.system());
@@ -99,7 +153,20 @@ class JacksonMessagesTest {
         Note      | {'body':'0'} | lacks text
         Order     | {'amount':5,'charge':5,'total':10} | lacks fee
         Order     | {'amount':5,'fee':1,'note':'a'} | lacks total
+        Note      | {'body':'null'} | lacks text
+        Note      | {'body':['0']} | lacks text
+        Basket    | {'deposit':{'amount':5}} | lacks cents
+        Basket    | {'deposit':{'tip':5}} | lacks cents
+        Basket    | {'credit':{'sum':5}} | lacks cents
+        Basket    | {'payments':[{'type':'cash','amount':5},{'type':'card','amount':7}]} | lacks cents
+        Basket    | {'payments':[{'type':'card','tip':5}]} | lacks cents
+        Flat      | {'order.cents':1,'order.fee':1,'order.total':2,'tip':5} | lacks cents
+        Flat      | {'order.amount':5,'order.fee':1,'order.total':6,'cents':1} | lacks order.cents
+        Basket    | {'payments':[{'type':'cash','cents':5},{'type':'card','amount':5}]} | lacks cents
+        Delivery  | {'route':{'airport':'a','toll':5}} | lacks fee
+        Delivery  | {'parcel':{'letter':{'size':5}}} | lacks grams
         Deposit#2 | {'cents':5} | no JacksonMigration
+        Note#2    | {'text':'a'} | no JacksonMigration
         """)
     void refusesAMessageThatItsClassMayMisread(String type, String json, String reason) {
         String error = "" + assertThrows(UnreadableBytesException.class, () -> read(type, json));
@@ -118,6 +185,10 @@ class JacksonMessagesTest {
         Order   | {'amount':5,'tip':1,'total':6} | []
         Order   | {'amount':5,'fee':1,'note':'a','total':6} | [note]
         Card    | {'type':'card'} | []
+        Delivery | {'parcel':{'box':{'size':5}}} | []
+        Delivery | {'route':{'road':'a','toll':5}} | []
+        Basket  | {'order':{'amount':5,'tip':1},'credit':{'cents':2}} | []
+        Split   | {'type':'split','parts':{'a':[{'type':'split','parts':{'b':[{'type':'cash','tip':1}]}}]}} | []
         Split   | {'type':'split','parts':{'a':[{'type':'card'},{'type':'split'}]}} | []
         """)
     void readsOtherMessagesAsPekkoDoesAndReportsWhatItSkips(String type, String json, String expected)
@@ -128,6 +199,14 @@ class JacksonMessagesTest {
 
         assertEquals(ofPekko, read(type, json));
         assertEquals(expected, skipped.toString());
+    }
+
+    @Test
+    void skipsARemovedPropertyOfAnUnwrappedValue() throws Exception {
+        Flat flat = (Flat) read("Flat", "{'order.cents':5,'order.tip':1}");
+
+        assertEquals(new Order(5, 0), flat.order);
+        assertEquals(List.of(), skipped);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -113,6 +114,37 @@ class JacksonReleasesTest {
 
         deploy("c", "record Account(@JsonAlias(\"credit\") long balance) {}");
         assertEquals("Account[balance=500]", readFromCanary());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JsonProperty, 1", "JsonAlias, 2"})
+    void eachRenameInTheManualKeepsTheValueThroughRolloutAndRollback(String annotation, int releaseCount)
+            throws IOException {
+        List<String> releases = Pattern.compile("`(@" + annotation + "\\(\"\\w+\"\\) long \\w+)`")
+                .matcher(Files.readString(Path.of("../../docs/operate/releases.md")))
+                .results()
+                .map(property -> "record Account(" + property.group(1) + ") {}")
+                .toList();
+        assertEquals(releaseCount, releases.size());
+        String previous = "record Account(long cents) {}";
+        for (String node : List.of("a", "b", "c")) {
+            deploy(node, previous);
+        }
+        int cents = 500;
+        put("{'cents':" + cents + "}");
+
+        for (String next : releases) {
+            for (String ofCanary : List.of(next, previous, next)) {
+                deploy("c", ofCanary);
+                assertEquals("" + cents, readFromCanary().replaceAll("\\D", ""));
+                cents++;
+                put("{'cents':" + cents + "}");
+            }
+            List.of("a", "b").forEach(node -> deploy(node, next));
+            previous = next;
+        }
+
+        assertEquals("Account[amount=" + cents + "]", readFromCanary());
     }
 
     @Test

@@ -148,6 +148,30 @@ class BackupPageTest {
         }
     }
 
+    @Test
+    void aRecoveredClusterCanBeBackedUpOnceTheLostNodesAreForgotten() throws IOException {
+        try (Checkout checkout = new Checkout(folder)) {
+            startAll(checkout);
+            add(checkout, 5);
+            await(checkout, "config/uitto status --json --config config/client.conf", BackupPageTest::areCaughtUp);
+            List.of("b", "c").forEach(checkout::kill);
+            runs(checkout, "--yes --config", 0);
+            add(checkout, 10);
+
+            for (String step : List.of("nodes forget b", "nodes forget c", "backup all recovered.uitto")) {
+                CommandResult result = checkout.run("config/uitto " + step + " --config config/client.conf");
+                assertEquals(0, result.exitCode(), result::text);
+            }
+
+            checkout.kill("a");
+            CommandResult restored =
+                    checkout.run("mv data lost && config/uitto restore recovered.uitto --config config/node-a.conf");
+            assertEquals(0, restored.exitCode(), restored::text);
+            startRestored(checkout);
+            add(checkout, 15);
+        }
+    }
+
     /** A directory replaces the page's bucket. ContinuousBackupCommandsTest covers S3. */
     @Test
     void bothWaysToRestoreToATimeOmitLaterWrites() throws IOException {

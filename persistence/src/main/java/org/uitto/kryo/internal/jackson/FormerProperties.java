@@ -1,16 +1,18 @@
 package org.uitto.kryo.internal.jackson;
 
-import java.util.Collection;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.Reflection;
 import org.uitto.kryo.internal.jackson.JacksonStructure.Declared;
 
 /**
@@ -18,13 +20,25 @@ import org.uitto.kryo.internal.jackson.JacksonStructure.Declared;
  * changes only the objects of its own class. Thread-safe.
  */
 final class FormerProperties {
-    private record Declarations(Map<String, Declared> parts, Map<String, String> aliases, List<String> removed) {}
+    private record Declarations(
+            Map<String, Declared> parts,
+            Optional<TypeIdFormat> typeId,
+            Map<Class<?>, Declared> subtypes,
+            Map<String, String> aliases,
+            List<String> removed) {}
 
+    private final JacksonMapper mapper;
+    private final Method convertValue;
     private final JacksonStructure structure;
     private final Declared root;
     private final Map<Declared, Declarations> byType = new ConcurrentHashMap<>();
 
     FormerProperties(JacksonMapper mapper, Class<?> type) {
+        this.mapper = mapper;
+        this.convertValue = mapper.method(
+                "convertValue",
+                Object.class,
+                mapper.method("constructType", Type.class).getReturnType());
         this.structure = new JacksonStructure(mapper);
         this.root = structure.declared(type);
     }
@@ -36,7 +50,7 @@ final class FormerProperties {
         return tree;
     }
 
-    /** @param visited needed because several subtypes may lead to the same node */
+    /** @param visited needed because several parts may lead to the same node */
     private void visit(@Nullable Object node, Declared type, Map<Declared, Set<Object>> visited) {
         if ((node instanceof Map || node instanceof List)
                 && visited.computeIfAbsent(type, any -> Collections.newSetFromMap(new IdentityHashMap<>()))
@@ -49,13 +63,17 @@ final class FormerProperties {
     private void apply(
             Object node, Declared type, UnaryOperator<String> storedName, Map<Declared, Set<Object>> visited) {
         Declarations declared = byType.computeIfAbsent(type, this::declarationsOf);
-        if (node instanceof Map<?, ?> object) {
-            replaceNames(object, declared, storedName);
-        }
-        if (hasUnknownSubtype(node, declared.parts.keySet())) {
-            deduce(node, declared.parts.values()).forEach(subtype -> visit(node, subtype, visited));
+        if (declared.typeId.isPresent()) {
+            TypeIdFormat format = declared.typeId.get();
+            Optional<Declared> subtype = format.idOf(node)
+                    .map(id -> declared.parts.get(format.partName(id)))
+                    .or(() -> classOf(node, type).map(declared.subtypes::get));
+            Object content = format.contentOf(node);
+            replaceNames(content, declared, storedName);
+            subtype.ifPresent(found -> visit(content, found, visited));
             return;
         }
+        replaceNames(node, declared, storedName);
         declared.parts.forEach((name, part) -> {
             if (name.contains(JacksonStructure.UNWRAPPED)) {
                 String pattern = name.substring(
@@ -68,32 +86,21 @@ final class FormerProperties {
         });
     }
 
-    private static boolean hasUnknownSubtype(Object node, Set<String> parts) {
-        List<String> subtypes = parts.stream()
-                .filter(name -> name.startsWith("(") && !name.contains(JacksonStructure.UNWRAPPED))
-                .toList();
-        boolean isWrapper = node instanceof Map<?, ?> object
-                && object.size() == 1
-                && subtypes.contains("(" + object.keySet().iterator().next() + ")");
-        long candidates = subtypes.stream()
-                .filter(name -> !JacksonDifferences.select(node, name).isEmpty())
-                .count();
-        return !subtypes.isEmpty() && !isWrapper && candidates != 1;
+    /** Lets Jackson read an object that has no id, or that of a custom resolver; empty if it cannot be read without the rest of the message. */
+    private Optional<Class<?>> classOf(Object node, Declared base) {
+        try {
+            return Optional.ofNullable(Reflection.call(
+                            convertValue, mapper.mapper(), node, base.javaType().value()))
+                    .map(Object::getClass);
+        } catch (RuntimeException e) {
+            return Optional.empty(); // No subtype's declarations apply, so a possible rename is refused.
+        }
     }
 
-    /** Returns the subtypes with the most properties of an object that has no id, or that of a custom resolver. */
-    private List<Declared> deduce(Object node, Collection<Declared> subtypes) {
-        ToLongFunction<Declared> matches =
-                subtype -> byType.computeIfAbsent(subtype, this::declarationsOf).parts.keySet().stream()
-                        .filter(name -> node instanceof Map<?, ?> object && object.containsKey(name))
-                        .count();
-        long most = subtypes.stream().mapToLong(matches).max().orElseThrow();
-        return subtypes.stream()
-                .filter(subtype -> matches.applyAsLong(subtype) == most)
-                .toList();
-    }
-
-    private static void replaceNames(Map<?, ?> node, Declarations declared, UnaryOperator<String> storedName) {
+    private static void replaceNames(@Nullable Object node, Declarations declared, UnaryOperator<String> storedName) {
+        if (!(node instanceof Map)) {
+            return;
+        }
         @SuppressWarnings("unchecked") // As readTree creates it.
         Map<Object, @Nullable Object> object = (Map<Object, @Nullable Object>) node;
         declared.aliases.forEach((alias, name) -> {
@@ -112,9 +119,17 @@ final class FormerProperties {
     }
 
     private Declarations declarationsOf(Declared type) {
-        return JacksonStructure.isScalar(type)
-                ? new Declarations(Map.of(), Map.of(), List.of())
-                : new Declarations(
-                        structure.partsOf(type, true), structure.aliasesOf(type), structure.ignoredNamesOf(type));
+        if (JacksonStructure.isScalar(type)) {
+            return new Declarations(Map.of(), Optional.empty(), Map.of(), Map.of(), List.of());
+        }
+        Map<String, Declared> parts = structure.partsOf(type, true);
+        Map<Class<?>, Declared> subtypes = new HashMap<>();
+        parts.values().stream().filter(Declared::isExact).forEach(subtype -> subtypes.put(subtype.raw(), subtype));
+        return new Declarations(
+                parts,
+                structure.typeSerializerOf(type).map(TypeIdFormat::of),
+                subtypes,
+                structure.aliasesOf(type),
+                structure.ignoredNamesOf(type));
     }
 }

@@ -10,8 +10,10 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import scala.Function0;
 
 /**
  * Finds the properties that Jackson has skipped in a message. Unlike {@link JacksonVersionCheck}, it does not know the structure of the
@@ -50,8 +52,7 @@ public final class JacksonMessageCheck {
 
     private List<SkippedProperty> skippedIn(Object value, Serializer serializer, byte[] bytes) {
         try {
-            byte[] rewritten =
-                    Serialization$.MODULE$.withTransportInformation(system, () -> serializer.toBinary(value));
+            byte[] rewritten = withTransport(() -> serializer.toBinary(value));
             if (Arrays.equals(bytes, rewritten) || differOnlyInOrder(bytes, rewritten)) {
                 return List.of();
             }
@@ -59,8 +60,8 @@ public final class JacksonMessageCheck {
             FormerProperties former =
                     formerProperties.computeIfAbsent(value.getClass(), type -> new FormerProperties(mapper, type));
             return SkippedProperty.between(
-                    former.normalize(mapper.readTree(bytes)),
-                    former.normalize(mapper.readTree(rewritten)),
+                    withTransport(() -> former.normalize(mapper.readTree(bytes))),
+                    withTransport(() -> former.normalize(mapper.readTree(rewritten))),
                     () -> structures.computeIfAbsent(
                             value.getClass(), type -> new JacksonStructure(mapper).describe(type)));
         } catch (Throwable thrown) {
@@ -74,6 +75,11 @@ public final class JacksonMessageCheck {
             }
             return List.of();
         }
+    }
+
+    /** Jackson needs the actor system to write and read an actor reference. */
+    private <T extends @Nullable Object> T withTransport(Function0<T> action) {
+        return Serialization$.MODULE$.withTransportInformation(system, action);
     }
 
     /** A set may be written in another order than it was read. */

@@ -250,30 +250,32 @@ public final class JacksonStructure {
             }
             return isReading ? Map.of(ELEMENT, content, SET_ELEMENT, content) : Map.of(ELEMENT, content);
         }
-        return mapper.get("getSerializerProviderInstance")
-                .find("findTypeSerializer", type.javaType)
-                .filter(serializer -> !type.isExact)
+        return typeSerializerOf(type)
                 .map(serializer -> subtypesOf(type.raw(), serializer, isReading))
                 .orElseGet(() -> propertiesOf(type, isReading));
     }
 
+    /** Returns the writer of the type id; empty unless the parts of {@code type} are its subtypes. */
+    Optional<JacksonObject> typeSerializerOf(Declared type) {
+        return type.isExact || type.javaType.is("isContainerType")
+                ? Optional.empty()
+                : mapper.get("getSerializerProviderInstance").find("findTypeSerializer", type.javaType);
+    }
+
     private Map<String, Declared> subtypesOf(Class<?> base, JacksonObject typeSerializer, boolean isReading) {
         Map<String, Declared> subtypes = new HashMap<>();
-        String property =
-                typeSerializer.find("getPropertyName").map(name -> name + "=").orElse("");
+        TypeIdFormat format = TypeIdFormat.of(typeSerializer);
         Stream.concat(Stream.of(base), ClassModel.subtypesOf(base).stream())
                 .filter(ClassModel::isConcrete)
                 .forEach(subtype -> {
                     String id = typeSerializer
                             .find("getTypeIdResolver")
-                            .filter(resolver -> ClassPathIndex.isLibraryClass(
-                                    resolver.value().getClass())) // Others may need a value.
+                            .filter(resolver -> !format.hasCustomResolver()) // A custom one may need a value.
                             .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
                             .map(JacksonObject::toString)
                             .orElse(subtype.getSimpleName());
                     if (isReadableSubtype(base, id)) {
-                        subtypes.put(
-                                "(" + property + id + ")", new Declared(mapper.get("constructType", subtype), true));
+                        subtypes.put(format.partName(id), new Declared(mapper.get("constructType", subtype), true));
                     }
                 });
         if (isReading) { // A renamed subtype is also registered under its former names.
@@ -285,7 +287,7 @@ public final class JacksonStructure {
                         .filter(id -> base.isAssignableFrom(
                                 (Class<?>) named.get("getType").value()))
                         .ifPresent(id -> subtypes.putIfAbsent(
-                                "(" + property + id + ")",
+                                format.partName(id.toString()),
                                 new Declared(mapper.get("constructType", named.get("getType")), true)));
             }
         }

@@ -12,18 +12,24 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.DatabindContext;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonTypeIdResolver;
+import com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +94,7 @@ class JacksonMessagesTest {
 
     static final class Flat implements Json {
         @JsonUnwrapped(prefix = "order.")
+        @Nullable
         Order order;
 
         long cents;
@@ -109,10 +116,52 @@ class JacksonMessagesTest {
     })
     sealed interface Parcel {}
 
-    @Removed("size")
+    @Removed({"size", "letter"})
     record Box(long grams) implements Parcel {}
 
     record Letter(long grams) implements Parcel {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION, defaultImpl = Adult.class)
+    @JsonSubTypes({@JsonSubTypes.Type(Adult.class), @JsonSubTypes.Type(value = Child.class, name = "child")})
+    sealed interface Fare {}
+
+    record Adult(String name, long cents, Deposit child) implements Fare {}
+
+    @Removed("price")
+    record Child(String name, int age) implements Fare {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.CUSTOM, property = "class")
+    @JsonTypeIdResolver(SeatIds.class)
+    sealed interface Seat {}
+
+    @Removed("tip")
+    record First(@JsonAlias("amount") long cents, ActorRef<String> replyTo) implements Seat {}
+
+    record Second(long cents) implements Seat {}
+
+    static final class SeatIds extends TypeIdResolverBase {
+        @Override
+        public String idFromValue(Object value) {
+            return value instanceof First ? "1" : "2";
+        }
+
+        @Override
+        public String idFromValueAndType(Object value, Class<?> type) {
+            return idFromValue(value);
+        }
+
+        @Override
+        public JavaType typeFromId(DatabindContext context, String id) {
+            return context.constructType(id.equals("1") ? First.class : Second.class);
+        }
+
+        @Override
+        public JsonTypeInfo.Id getMechanism() {
+            return JsonTypeInfo.Id.CUSTOM;
+        }
+    }
+
+    record Ticket(Fare fare, Seat seat) implements Json {}
 
     record Delivery(Route route, Parcel parcel) implements Json {}
 
@@ -165,6 +214,11 @@ class JacksonMessagesTest {
         Basket    | {'payments':[{'type':'cash','cents':5},{'type':'card','amount':5}]} | lacks cents
         Delivery  | {'route':{'airport':'a','toll':5}} | lacks fee
         Delivery  | {'parcel':{'letter':{'size':5}}} | lacks grams
+        Ticket    | {'fare':{'name':'a','price':5}} | lacks cents
+        Ticket    | {'seat':{'class':'2','tip':5}} | lacks cents
+        Ticket    | {'seat':{'class':'2','amount':5}} | lacks cents
+        Ticket    | {'fare':{'child':{'price':5}}} | lacks cents
+        Ticket    | {'seat':{'class':'First','tip':5}} | lacks cents
         Deposit#2 | {'cents':5} | no JacksonMigration
         Note#2    | {'text':'a'} | no JacksonMigration
         """)
@@ -185,6 +239,9 @@ class JacksonMessagesTest {
         Order   | {'amount':5,'tip':1,'total':6} | []
         Order   | {'amount':5,'fee':1,'note':'a','total':6} | [note]
         Card    | {'type':'card'} | []
+        Ticket  | {'fare':{'age':3,'price':5}} | []
+        Ticket  | {'seat':{'class':'1','amount':5,'tip':1}} | []
+        Ticket  | {'seat':{'class':'1','tip':1,'replyTo':'pekko://JacksonMessagesTest/deadLetters'}} | []
         Delivery | {'parcel':{'box':{'size':5}}} | []
         Delivery | {'route':{'road':'a','toll':5}} | []
         Basket  | {'order':{'amount':5,'tip':1},'credit':{'cents':2}} | []

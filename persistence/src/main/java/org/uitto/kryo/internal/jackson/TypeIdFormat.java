@@ -1,0 +1,52 @@
+package org.uitto.kryo.internal.jackson;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassPathIndex;
+
+/** Where a {@linkplain JacksonMapper#readTree tree} has the id of a subtype: in a property, as the key of a wrapper, or first in an array of two. */
+record TypeIdFormat(Optional<String> property, boolean hasWrapperObject, boolean hasCustomResolver) {
+    static TypeIdFormat of(JacksonObject typeSerializer) {
+        return new TypeIdFormat(
+                typeSerializer.find("getPropertyName").map(JacksonObject::toString),
+                typeSerializer
+                        .find("getTypeInclusion")
+                        .filter(inclusion -> inclusion.toString().equals("WRAPPER_OBJECT"))
+                        .isPresent(),
+                typeSerializer
+                        .find("getTypeIdResolver")
+                        .filter(resolver ->
+                                !ClassPathIndex.isLibraryClass(resolver.value().getClass()))
+                        .isPresent());
+    }
+
+    /** Returns the name of a subtype among the {@linkplain JacksonStructure#partsOf parts} of its base type. */
+    String partName(String id) {
+        return "(" + property.map(name -> name + "=").orElse("") + id + ")";
+    }
+
+    /** Returns the id in {@code node}; empty if it has none, or if only a custom resolver knows its subtype. */
+    Optional<String> idOf(Object node) {
+        if (hasCustomResolver) {
+            return Optional.empty();
+        } else if (node instanceof Map<?, ?> object) {
+            return hasWrapperObject
+                    ? object.keySet().stream().findFirst().map(Object::toString)
+                    : property.map(object::get).map(JacksonDifferences::textOf);
+        }
+        return node instanceof List<?> pair && pair.size() == 2
+                ? Optional.of(JacksonDifferences.textOf(pair.get(0)))
+                : Optional.empty();
+    }
+
+    /** Returns {@code node} without its wrapper, if it has one. */
+    @Nullable
+    Object contentOf(Object node) {
+        if (hasWrapperObject && node instanceof Map<?, ?> object && object.size() == 1) {
+            return object.values().iterator().next();
+        }
+        return node instanceof List<?> pair && pair.size() == 2 ? pair.get(1) : node;
+    }
+}

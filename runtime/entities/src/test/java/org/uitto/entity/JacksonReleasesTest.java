@@ -219,6 +219,44 @@ class JacksonReleasesTest {
         assertEquals("Account[credit=500]", readFromCanary());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        PROPERTY       | {'plan':{'kind':'%d','credit':500}}
+        WRAPPER_OBJECT | {'plan':{'%d':{'credit':500}}}
+        WRAPPER_ARRAY  | {'plan':['%d',{'credit':500}]}
+        """)
+    void aSubtypeWithTheIdOfACustomResolverIsCheckedToo(String inclusion, String json) throws Exception {
+        String first = """
+                record Account(Plan plan) {
+                    @JsonTypeInfo(use = JsonTypeInfo.Id.CUSTOM, include = JsonTypeInfo.As.%s, property = "kind")
+                    @com.fasterxml.jackson.databind.annotation.JsonTypeIdResolver(Ids.class)
+                    sealed interface Plan {}
+                    record Paid(long credit) implements Plan {}
+                    record Trial(long credit) implements Plan {}
+                    static class Ids extends com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase {
+                        public JsonTypeInfo.Id getMechanism() { return JsonTypeInfo.Id.CUSTOM; }
+                        public String idFromValue(Object value) { return value instanceof Paid ? "1" : "2"; }
+                        public String idFromValueAndType(Object value, Class<?> type) { return idFromValue(value); }
+                        public com.fasterxml.jackson.databind.JavaType typeFromId(com.fasterxml.jackson.databind.DatabindContext context, String id) {
+                            return context.constructType(id.equals("1") ? Paid.class : Trial.class);
+                        }
+                    }
+                }""".formatted(inclusion);
+        KryoCodec writer = release(first);
+        StoredValue paid = store(writer, first, json.formatted(1));
+        StoredValue trial = store(writer, first, json.formatted(2));
+        String renamed = first.replace("Paid(long credit)", "Paid(long balance)");
+        String withAlias = renamed.replace("long balance", "@JsonAlias(\"credit\") long balance");
+        KryoCodec reader = release(renamed, writer);
+
+        assertRefused(paid, reader, "credit no longer exists");
+        assertRefused(paid, release(renamed.replace("Paid", "Full"), writer), "Paid) no longer exists");
+        assertEquals("Account[plan=Trial[credit=500]]", read(trial, reader));
+        assertEquals("Account[plan=Paid[balance=500]]", read(paid, release(withAlias, writer)));
+        assertEquals("Account[plan=Full[balance=500]]", read(paid, release(withAlias.replace("Paid", "Full"), writer)));
+        assertEquals(List.of(), skipped);
+    }
+
     @Test
     void aValueIsSkippedOrRefusedOnlyIfItLosesData() throws Exception {
         String first = "record Account(Long limit, int fee, Map<String, List<Account>> parts) {}";

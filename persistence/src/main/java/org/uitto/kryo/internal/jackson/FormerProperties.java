@@ -1,7 +1,5 @@
 package org.uitto.kryo.internal.jackson;
 
-import java.lang.reflect.Method;
-import java.lang.reflect.Type;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -12,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.Reflection;
 import org.uitto.kryo.internal.jackson.JacksonStructure.Declared;
 
 /**
@@ -27,18 +24,11 @@ final class FormerProperties {
             Map<String, String> aliases,
             List<String> removed) {}
 
-    private final JacksonMapper mapper;
-    private final Method convertValue;
     private final JacksonStructure structure;
     private final Declared root;
     private final Map<Declared, Declarations> byType = new ConcurrentHashMap<>();
 
     FormerProperties(JacksonMapper mapper, Class<?> type) {
-        this.mapper = mapper;
-        this.convertValue = mapper.method(
-                "convertValue",
-                Object.class,
-                mapper.method("constructType", Type.class).getReturnType());
         this.structure = new JacksonStructure(mapper);
         this.root = structure.declared(type);
     }
@@ -67,7 +57,7 @@ final class FormerProperties {
             TypeIdFormat format = declared.typeId.get();
             Optional<Declared> subtype = format.idOf(node)
                     .map(id -> declared.parts.get(format.partName(id)))
-                    .or(() -> classOf(node, type).map(declared.subtypes::get));
+                    .or(() -> structure.classOf(node, type).map(declared.subtypes::get));
             Object content = format.contentOf(node);
             replaceNames(content, declared, storedName);
             subtype.ifPresent(found -> visit(content, found, visited));
@@ -84,17 +74,6 @@ final class FormerProperties {
                 JacksonDifferences.select(node, storedName.apply(name)).forEach(inner -> visit(inner, part, visited));
             }
         });
-    }
-
-    /** Lets Jackson read an object that has no id, or that of a custom resolver; empty if it cannot be read without the rest of the message. */
-    private Optional<Class<?>> classOf(Object node, Declared base) {
-        try {
-            return Optional.ofNullable(Reflection.call(
-                            convertValue, mapper.mapper(), node, base.javaType().value()))
-                    .map(Object::getClass);
-        } catch (RuntimeException e) {
-            return Optional.empty(); // No subtype's declarations apply, so a possible rename is refused.
-        }
     }
 
     private static void replaceNames(@Nullable Object node, Declarations declared, UnaryOperator<String> storedName) {

@@ -2,6 +2,7 @@ package org.uitto.kryo.internal.jackson;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,11 @@ final class JacksonComparison {
         }
 
         void compareParts(Map<Object, Object> stored) {
+            structure
+                    .typeSerializerOf(type)
+                    .map(TypeIdFormat::of)
+                    .filter(TypeIdFormat::hasCustomResolver)
+                    .ifPresent(format -> found.withRecordedId = node -> withRecordedId(node, format, stored.keySet()));
             Map<String, Declared> present = structure.partsOf(type, true);
             Map<String, String> aliases = structure.aliasesOf(type);
             Set<String> written = structure.partsOf(type, false).keySet();
@@ -123,6 +129,16 @@ final class JacksonComparison {
                                     .map(each -> "entry"));
                 }
             }
+        }
+
+        /** The subtypes of a custom resolver are recorded by their simple names. A node of another class is compared with all of them. */
+        private Object withRecordedId(Object node, TypeIdFormat format, Set<Object> recorded) {
+            return structure
+                    .classOf(node, type)
+                    .map(Class::getSimpleName)
+                    .filter(name -> recorded.contains(format.partName(name)))
+                    .<Object>map(name -> Arrays.asList(name, format.contentOf(node)))
+                    .orElseGet(() -> format.withoutId(node));
         }
 
         private void addNewProperties(Map<Object, Object> stored, Set<String> written, Set<String> added) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.FieldRemovals;
@@ -55,6 +56,9 @@ public final class JacksonDifferences {
     /** A part of a recursive class leads back to an enclosing instance. */
     final Map<String, JacksonDifferences> parts = new LinkedHashMap<>();
 
+    /** Replaces the id of a custom resolver in a node, because the names of the parts do not have it. */
+    UnaryOperator<Object> withRecordedId = UnaryOperator.identity();
+
     /** Those of the whole class; shared by all places. */
     final List<Difference> all;
 
@@ -97,7 +101,8 @@ public final class JacksonDifferences {
         return List.copyOf(lost.keySet());
     }
 
-    private void count(@Nullable Object node, int step, Map<Difference, Map<Object, Integer>> counts) {
+    private void count(@Nullable Object written, int step, Map<Difference, Map<Object, Integer>> counts) {
+        Object node = written == null ? null : withRecordedId.apply(written);
         for (Difference difference : own) {
             if (step > 0
                     || (difference.kind != Kind.MISREAD

@@ -3,6 +3,8 @@ package org.uitto.kryo.internal.jackson;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,6 +46,7 @@ public final class JacksonStructure {
 
     final JacksonObject mapper;
     final JacksonObject config;
+    private final Method convertValue;
 
     /** The properties in the descriptions so far. */
     final Set<String> names = new TreeSet<>();
@@ -70,6 +73,10 @@ public final class JacksonStructure {
 
     public JacksonStructure(JacksonMapper mapper) {
         this.mapper = new JacksonObject(mapper.mapper());
+        this.convertValue = mapper.method(
+                "convertValue",
+                Object.class,
+                mapper.method("constructType", Type.class).getReturnType());
         this.config = this.mapper.get("getDeserializationConfig");
     }
 
@@ -253,6 +260,17 @@ public final class JacksonStructure {
         return typeSerializerOf(type)
                 .map(serializer -> subtypesOf(type.raw(), serializer, isReading))
                 .orElseGet(() -> propertiesOf(type, isReading));
+    }
+
+    /** Lets Jackson read an object that has no id, or that of a custom resolver; empty if it cannot be read without the enclosing value. */
+    Optional<Class<?>> classOf(Object node, Declared base) {
+        try {
+            return Optional.ofNullable(Reflection.call(
+                            convertValue, mapper.value(), node, base.javaType().value()))
+                    .map(Object::getClass);
+        } catch (RuntimeException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the writer of the type id; empty unless the parts of {@code type} are its subtypes. */

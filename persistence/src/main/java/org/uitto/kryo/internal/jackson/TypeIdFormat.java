@@ -1,5 +1,6 @@
 package org.uitto.kryo.internal.jackson;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,16 @@ record TypeIdFormat(Optional<String> property, boolean hasWrapperObject, boolean
         return node instanceof List<?> pair && pair.size() == 2
                 ? Optional.of(JacksonDifferences.textOf(pair.get(0)))
                 : Optional.empty();
+    }
+
+    /** Returns the other properties of an object, or else {@code node}. */
+    Object withoutId(Object node) {
+        if (!(contentOf(node) instanceof Map<?, ?> object)) {
+            return node;
+        }
+        Map<?, ?> others = new LinkedHashMap<>(object);
+        property.ifPresent(others::remove);
+        return others;
     }
 
     /** Returns {@code node} without its wrapper, if it has one. */

@@ -80,6 +80,24 @@ class JacksonReleasesTest {
                 }
             }""";
 
+    /** The argument is the inclusion of the id. */
+    private static final String CUSTOM_IDS = """
+            record Account(Plan plan) {
+                @JsonTypeInfo(use = JsonTypeInfo.Id.CUSTOM, include = JsonTypeInfo.As.%s, property = "kind")
+                @com.fasterxml.jackson.databind.annotation.JsonTypeIdResolver(Ids.class)
+                sealed interface Plan {}
+                record Paid(long credit) implements Plan {}
+                record Trial(long credit) implements Plan {}
+                static class Ids extends com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase {
+                    public JsonTypeInfo.Id getMechanism() { return JsonTypeInfo.Id.CUSTOM; }
+                    public String idFromValue(Object value) { return value instanceof Paid ? "1" : "2"; }
+                    public String idFromValueAndType(Object value, Class<?> type) { return idFromValue(value); }
+                    public com.fasterxml.jackson.databind.JavaType typeFromId(com.fasterxml.jackson.databind.DatabindContext context, String id) {
+                        return context.constructType(id.equals("1") ? Paid.class : Trial.class);
+                    }
+                }
+            }""";
+
     /** Only reads if {@code json} is empty. */
     record Put(String json, ActorRef<String> replyTo) implements KryoSerializable {}
 
@@ -226,22 +244,7 @@ class JacksonReleasesTest {
         WRAPPER_ARRAY  | {'plan':['%d',{'credit':500}]}
         """)
     void aSubtypeWithTheIdOfACustomResolverIsCheckedToo(String inclusion, String json) throws Exception {
-        String first = """
-                record Account(Plan plan) {
-                    @JsonTypeInfo(use = JsonTypeInfo.Id.CUSTOM, include = JsonTypeInfo.As.%s, property = "kind")
-                    @com.fasterxml.jackson.databind.annotation.JsonTypeIdResolver(Ids.class)
-                    sealed interface Plan {}
-                    record Paid(long credit) implements Plan {}
-                    record Trial(long credit) implements Plan {}
-                    static class Ids extends com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase {
-                        public JsonTypeInfo.Id getMechanism() { return JsonTypeInfo.Id.CUSTOM; }
-                        public String idFromValue(Object value) { return value instanceof Paid ? "1" : "2"; }
-                        public String idFromValueAndType(Object value, Class<?> type) { return idFromValue(value); }
-                        public com.fasterxml.jackson.databind.JavaType typeFromId(com.fasterxml.jackson.databind.DatabindContext context, String id) {
-                            return context.constructType(id.equals("1") ? Paid.class : Trial.class);
-                        }
-                    }
-                }""".formatted(inclusion);
+        String first = CUSTOM_IDS.formatted(inclusion);
         KryoCodec writer = release(first);
         StoredValue paid = store(writer, first, json.formatted(1));
         StoredValue trial = store(writer, first, json.formatted(2));
@@ -255,6 +258,42 @@ class JacksonReleasesTest {
         assertEquals("Account[plan=Paid[balance=500]]", read(paid, release(withAlias, writer)));
         assertEquals("Account[plan=Full[balance=500]]", read(paid, release(withAlias.replace("Paid", "Full"), writer)));
         assertEquals(List.of(), skipped);
+    }
+
+    @Test
+    void aClassThatHasBecomeASubtypeIsCheckedToo() throws Exception {
+        String first = "record Account(Plan plan) { record Plan(String kind, long cents) {} }";
+        KryoCodec writer = release(first);
+        StoredValue old = store(writer, first, "{'plan':{'kind':'1','cents':500}}");
+
+        assertRefused(old, release(CUSTOM_IDS.formatted("PROPERTY"), writer), "cents no longer exists");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"credit", "debit"})
+    void deeplyNestedSubtypesWithoutAnIdAndWithTheSameSimpleNameAreChecked(String property) throws Exception {
+        String first = """
+                record Account(Entry next) {
+                    @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
+                    @JsonSubTypes({@JsonSubTypes.Type(In.Item.class), @JsonSubTypes.Type(Out.Item.class)})
+                    sealed interface Entry {}
+                    interface In { record Item(Entry next, int from, long credit) implements Entry {} }
+                    interface Out { record Item(Entry next, int to, long debit) implements Entry {} }
+                }""";
+        KryoCodec writer = release(first);
+        String json = "{'next':" + "{'from':1,'next':".repeat(40) + "{'" + property + "':500}" + "}".repeat(41);
+        String second = first.replace(property, "cents");
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        try { // Jackson loads a deduced class by its name.
+            thread.setContextClassLoader(compile(first).getClassLoader());
+            StoredValue old = store(writer, first, json);
+            thread.setContextClassLoader(compile(second).getClassLoader());
+
+            assertRefused(old, release(second, writer), property + " no longer exists");
+        } finally {
+            thread.setContextClassLoader(before);
+        }
     }
 
     @Test

@@ -74,12 +74,12 @@ final class JacksonComparison {
         }
 
         void compareParts(Map<Object, Object> stored) {
+            Map<String, Declared> present = structure.partsOf(type, true);
             structure
                     .typeSerializerOf(type)
                     .map(TypeIdFormat::of)
                     .filter(TypeIdFormat::hasCustomResolver)
-                    .ifPresent(format -> found.withRecordedId = node -> withRecordedId(node, format, stored.keySet()));
-            Map<String, Declared> present = structure.partsOf(type, true);
+                    .ifPresent(format -> translateIds(format, stored.keySet(), present));
             Map<String, String> aliases = structure.aliasesOf(type);
             Set<String> written = structure.partsOf(type, false).keySet();
             Set<String> added = new TreeSet<>(written);
@@ -131,13 +131,32 @@ final class JacksonComparison {
             }
         }
 
-        /** The subtypes of a custom resolver are recorded by their simple names. A node of another class is compared with all of them. */
-        private Object withRecordedId(Object node, TypeIdFormat format, Set<Object> recorded) {
-            return structure
+        /**
+         * The subtypes of a custom resolver are recorded by their class names. A class without a record may have been renamed, so it gets the name of
+         * a subtype that no longer exists. A node whose class is unknown is compared with all subtypes.
+         */
+        private void translateIds(TypeIdFormat format, Set<Object> recorded, Map<String, Declared> present) {
+            List<String> subtypes = recorded.stream()
+                    .map(Object::toString)
+                    .filter(JacksonDifferences::isSubtype)
+                    .toList();
+            if (subtypes.isEmpty()) {
+                return; // The type was not polymorphic.
+            }
+            Map<Class<?>, String> ids = new HashMap<>();
+            present.forEach((name, subtype) -> {
+                if (recorded.contains(name)) {
+                    ids.put(subtype.raw(), TypeIdFormat.idIn(name));
+                }
+            });
+            String absent = subtypes.stream()
+                    .filter(name -> !present.containsKey(name))
+                    .findFirst()
+                    .map(TypeIdFormat::idIn)
+                    .orElse("");
+            found.withRecordedId = node -> structure
                     .classOf(node, type)
-                    .map(Class::getSimpleName)
-                    .filter(name -> recorded.contains(format.partName(name)))
-                    .<Object>map(name -> Arrays.asList(name, format.contentOf(node)))
+                    .<Object>map(subtype -> Arrays.asList(ids.getOrDefault(subtype, absent), format.contentOf(node)))
                     .orElseGet(() -> format.withoutId(node));
         }
 

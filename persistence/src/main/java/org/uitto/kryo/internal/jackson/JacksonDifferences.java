@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,15 +94,25 @@ public final class JacksonDifferences {
     /** Returns the differences that affect the tree {@code stored}, which the class writes again as {@code rewritten}. */
     List<Difference> affecting(@Nullable Object stored, Supplier<@Nullable Object> rewritten) {
         Map<Difference, Map<Object, Integer>> lost = new LinkedHashMap<>();
-        count(stored, 1, lost);
+        count(stored, 1, lost, new HashMap<>());
         if (lost.keySet().stream().anyMatch(each -> each.kind != Kind.ADDED)) {
-            count(rewritten.get(), -1, lost);
+            count(rewritten.get(), -1, lost, new HashMap<>());
         }
         lost.values().removeIf(counts -> counts.values().stream().noneMatch(count -> count > 0));
         return List.copyOf(lost.keySet());
     }
 
-    private void count(@Nullable Object written, int step, Map<Difference, Map<Object, Integer>> counts) {
+    /** @param visited needed because an object without an id is compared with all subtypes, which may lead to the same node */
+    private void count(
+            @Nullable Object written,
+            int step,
+            Map<Difference, Map<Object, Integer>> counts,
+            Map<JacksonDifferences, Set<Object>> visited) {
+        if ((written instanceof Map || written instanceof List)
+                && !visited.computeIfAbsent(this, any -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                        .add(written)) {
+            return;
+        }
         Object node = written == null ? null : withRecordedId.apply(written);
         for (Difference difference : own) {
             if (step > 0
@@ -115,17 +126,18 @@ public final class JacksonDifferences {
                                 .merge(data, step, Integer::sum));
             }
         }
-        parts.forEach((name, part) -> select(node, name).forEach(inner -> part.count(inner, step, counts)));
+        parts.forEach((name, part) -> select(node, name).forEach(inner -> part.count(inner, step, counts, visited)));
+    }
+
+    static boolean isSubtype(String part) {
+        return part.startsWith("(") && !part.contains(JacksonStructure.UNWRAPPED);
     }
 
     /** Returns the nodes of a part of {@code node}. */
     static Collection<?> select(@Nullable Object node, String part) {
-        if (part.startsWith("(") && !part.contains(JacksonStructure.UNWRAPPED)) {
+        if (isSubtype(part)) {
             int start = part.indexOf('=');
-            return ofSubtype(
-                    node,
-                    part.substring(1, Math.max(1, start)),
-                    part.substring(Math.max(0, start) + 1, part.length() - 1));
+            return ofSubtype(node, part.substring(1, Math.max(1, start)), TypeIdFormat.idIn(part));
         } else if (node instanceof Map<?, ?> map) {
             return switch (part) {
                 case JacksonStructure.KEY -> map.keySet();

@@ -283,19 +283,21 @@ public final class JacksonStructure {
     private Map<String, Declared> subtypesOf(Class<?> base, JacksonObject typeSerializer, boolean isReading) {
         Map<String, Declared> subtypes = new HashMap<>();
         TypeIdFormat format = TypeIdFormat.of(typeSerializer);
-        Stream.concat(Stream.of(base), ClassModel.subtypesOf(base).stream())
+        List<Class<?>> classes = Stream.<Class<?>>concat(Stream.of(base), ClassModel.subtypesOf(base).stream())
                 .filter(ClassModel::isConcrete)
-                .forEach(subtype -> {
-                    String id = typeSerializer
-                            .find("getTypeIdResolver")
-                            .filter(resolver -> !format.hasCustomResolver()) // A custom one may need a value.
-                            .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
-                            .map(JacksonObject::toString)
-                            .orElse(subtype.getSimpleName());
-                    if (isReadableSubtype(base, id)) {
-                        subtypes.put(format.partName(id), new Declared(mapper.get("constructType", subtype), true));
-                    }
-                });
+                .distinct()
+                .toList();
+        classes.forEach(subtype -> {
+            String id = typeSerializer
+                    .find("getTypeIdResolver")
+                    .filter(resolver -> !format.hasCustomResolver()) // A custom one may need a value.
+                    .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
+                    .map(JacksonObject::toString)
+                    .orElseGet(() -> uniqueName(subtype, classes));
+            if (isReadableSubtype(base, id)) {
+                subtypes.put(format.partName(id), new Declared(mapper.get("constructType", subtype), true));
+            }
+        });
         if (isReading) { // A renamed subtype is also registered under its former names.
             JacksonObject annotations =
                     config.get("introspectClassAnnotations", base).get("getClassInfo");
@@ -310,6 +312,12 @@ public final class JacksonStructure {
             }
         }
         return subtypes;
+    }
+
+    private static String uniqueName(Class<?> type, List<Class<?>> all) {
+        boolean isShared = all.stream()
+                .anyMatch(other -> !other.equals(type) && other.getSimpleName().equals(type.getSimpleName()));
+        return isShared ? type.getName() : type.getSimpleName();
     }
 
     private Map<String, Declared> propertiesOf(Declared type, boolean isReading) {

@@ -28,6 +28,10 @@ record TypeIdFormat(Optional<String> property, boolean hasWrapperObject, boolean
         return "(" + property.map(name -> name + "=").orElse("") + id + ")";
     }
 
+    static String idIn(String partName) {
+        return partName.substring(Math.max(0, partName.indexOf('=')) + 1, partName.length() - 1);
+    }
+
     /** Returns the id in {@code node}; empty if it has none, or if only a custom resolver knows its subtype. */
     Optional<String> idOf(Object node) {
         if (hasCustomResolver) {

@@ -7,27 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
@@ -36,7 +26,6 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +43,6 @@ import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.schema.VersionDifferences;
-import org.uitto.kryo.internal.schema.VersionListener;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -62,9 +50,9 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.role.GroupStatus;
 
-/** Compiles releases of one Jackson class, and reads the data of one with the next. */
+/** Changes the properties of a Jackson class between releases. */
 @Tag("thorough")
-class JacksonReleasesTest {
+class JacksonReleasesTest extends JacksonReleasesFixture {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final EntityTypeKey<Put> KEY = EntityTypeKey.create(Put.class, "Account");
     private static final String CREDIT = "record Account(long credit) {}";
@@ -80,24 +68,6 @@ class JacksonReleasesTest {
                 }
             }""";
 
-    /** The argument is the inclusion of the id. */
-    private static final String CUSTOM_IDS = """
-            record Account(Plan plan) {
-                @JsonTypeInfo(use = JsonTypeInfo.Id.CUSTOM, include = JsonTypeInfo.As.%s, property = "kind")
-                @com.fasterxml.jackson.databind.annotation.JsonTypeIdResolver(Ids.class)
-                sealed interface Plan {}
-                record Paid(long credit) implements Plan {}
-                record Trial(long credit) implements Plan {}
-                static class Ids extends com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase {
-                    public JsonTypeInfo.Id getMechanism() { return JsonTypeInfo.Id.CUSTOM; }
-                    public String idFromValue(Object value) { return value instanceof Paid ? "1" : "2"; }
-                    public String idFromValueAndType(Object value, Class<?> type) { return idFromValue(value); }
-                    public com.fasterxml.jackson.databind.JavaType typeFromId(com.fasterxml.jackson.databind.DatabindContext context, String id) {
-                        return context.constructType(id.equals("1") ? Paid.class : Trial.class);
-                    }
-                }
-            }""";
-
     /** Only reads if {@code json} is empty. */
     record Put(String json, ActorRef<String> replyTo) implements KryoSerializable {}
 
@@ -107,20 +77,12 @@ class JacksonReleasesTest {
             "a",
             "b",
             "c");
-    private final Map<String, Class<?>> compiled = new HashMap<>();
-    private final List<org.apache.pekko.actor.ActorSystem> systems = new ArrayList<>();
-    private final List<String> skipped = new ArrayList<>();
-
-    @TempDir
-    private Path folder = Path.of("");
-
     /** Whether the events are the states. Otherwise only snapshots have the class. */
     private boolean storesStates = true;
 
     @AfterEach
     void stop() {
         cluster.close();
-        systems.forEach(system -> system.terminate());
     }
 
     @Test
@@ -235,65 +197,6 @@ class JacksonReleasesTest {
         deploy("c", CREDIT);
 
         assertEquals("Account[credit=500]", readFromCanary());
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        PROPERTY       | {'plan':{'kind':'%d','credit':500}}
-        WRAPPER_OBJECT | {'plan':{'%d':{'credit':500}}}
-        WRAPPER_ARRAY  | {'plan':['%d',{'credit':500}]}
-        """)
-    void aSubtypeWithTheIdOfACustomResolverIsCheckedToo(String inclusion, String json) throws Exception {
-        String first = CUSTOM_IDS.formatted(inclusion);
-        KryoCodec writer = release(first);
-        StoredValue paid = store(writer, first, json.formatted(1));
-        StoredValue trial = store(writer, first, json.formatted(2));
-        String renamed = first.replace("Paid(long credit)", "Paid(long balance)");
-        String withAlias = renamed.replace("long balance", "@JsonAlias(\"credit\") long balance");
-        KryoCodec reader = release(renamed, writer);
-
-        assertRefused(paid, reader, "credit no longer exists");
-        assertRefused(paid, release(renamed.replace("Paid", "Full"), writer), "Paid) no longer exists");
-        assertEquals("Account[plan=Trial[credit=500]]", read(trial, reader));
-        assertEquals("Account[plan=Paid[balance=500]]", read(paid, release(withAlias, writer)));
-        assertEquals("Account[plan=Full[balance=500]]", read(paid, release(withAlias.replace("Paid", "Full"), writer)));
-        assertEquals(List.of(), skipped);
-    }
-
-    @Test
-    void aClassThatHasBecomeASubtypeIsCheckedToo() throws Exception {
-        String first = "record Account(Plan plan) { record Plan(String kind, long cents) {} }";
-        KryoCodec writer = release(first);
-        StoredValue old = store(writer, first, "{'plan':{'kind':'1','cents':500}}");
-
-        assertRefused(old, release(CUSTOM_IDS.formatted("PROPERTY"), writer), "cents no longer exists");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"credit", "debit"})
-    void deeplyNestedSubtypesWithoutAnIdAndWithTheSameSimpleNameAreChecked(String property) throws Exception {
-        String first = """
-                record Account(Entry next) {
-                    @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
-                    @JsonSubTypes({@JsonSubTypes.Type(In.Item.class), @JsonSubTypes.Type(Out.Item.class)})
-                    sealed interface Entry {}
-                    interface In { record Item(Entry next, int from, long credit) implements Entry {} }
-                    interface Out { record Item(Entry next, int to, long debit) implements Entry {} }
-                }""";
-        KryoCodec writer = release(first);
-        String json = "{'next':" + "{'from':1,'next':".repeat(40) + "{'" + property + "':500}" + "}".repeat(41);
-        String second = first.replace(property, "cents");
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        try { // Jackson loads a deduced class by its name.
-            thread.setContextClassLoader(compile(first).getClassLoader());
-            StoredValue old = store(writer, first, json);
-            thread.setContextClassLoader(compile(second).getClassLoader());
-
-            assertRefused(old, release(second, writer), property + " no longer exists");
-        } finally {
-            thread.setContextClassLoader(before);
-        }
     }
 
     @Test
@@ -534,79 +437,6 @@ class JacksonReleasesTest {
         assertEquals(List.of(), skipped);
     }
 
-    private String read(StoredValue value, KryoCodec codec) throws KryoSerializationException {
-        return value.value(codec, new VersionListener<Omission>() {
-                    @Override
-                    public void accept(Omission omission) {
-                        skipped.add(omission.text());
-                    }
-
-                    @Override
-                    public void onOtherVersion(String className, boolean isNewer) {}
-                })
-                .toString();
-    }
-
-    private static void assertRefused(StoredValue value, KryoCodec codec, String reason) {
-        String error = ""
-                + assertThrows(
-                        KryoSerializationException.class, () -> value.value(codec, VersionDifferences.ofUnconverted()));
-        assertTrue(error.contains(reason), error);
-    }
-
-    private StoredValue store(KryoCodec codec, String source, String json) throws KryoSerializationException {
-        return StoredValue.of(codec.rest(parse(json, compile(source))));
-    }
-
-    private KryoCodec release(String source, KryoCodec... earlier) {
-        var system = org.apache.pekko.actor.ActorSystem.create(
-                "release",
-                ConfigFactory.parseString(
-                        migrationOf(compile(source)) + "pekko.actor.serialization-bindings.Account = jackson-json"),
-                compile(source).getClassLoader());
-        systems.add(system);
-        Stream.of(earlier)
-                .forEach(each ->
-                        KryoCodec.get(system).versions().restore(each.versions().toBytes()));
-        return KryoCodec.get(system);
-    }
-
-    private static String migrationOf(Class<?> type) {
-        return type.getResource("Account$Migration.class") == null
-                ? ""
-                : "pekko.serialization.jackson.migrations.Account = \"Account$Migration\"\n";
-    }
-
-    private Class<?> compile(String source) {
-        return compiled.computeIfAbsent(source, any -> {
-            try {
-                Path classes = Files.createTempDirectory(folder, "release");
-                Path file = Files.writeString(
-                        classes.resolve("Account.java"),
-                        "import java.util.*; import com.fasterxml.jackson.annotation.*; import org.uitto.kryo.*; "
-                                + "import com.fasterxml.jackson.databind.*; import com.fasterxml.jackson.databind.node.*; "
-                                + source);
-                assertEquals(
-                        0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", file.toString()));
-                return new URLClassLoader(
-                                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())
-                        .loadClass("Account");
-            } catch (IOException | ClassNotFoundException e) {
-                throw new IllegalStateException(e);
-            }
-        });
-    }
-
-    private static Object parse(String json, Class<?> type) {
-        try {
-            return new ObjectMapper()
-                    .disable(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .readValue(json.replace('\'', '"'), type);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private void startWithCredit() {
         List.of("a", "b", "c").forEach(node -> deploy(node, CREDIT));
         put("{'credit':500}");
@@ -644,16 +474,6 @@ class JacksonReleasesTest {
                 return (state, event) -> event instanceof String json ? parse(json, type) : event;
             }
         }));
-    }
-
-    private static ActorSystem<Void> withClass(Class<?> type, Supplier<ActorSystem<Void>> start) {
-        ClassLoader before = Thread.currentThread().getContextClassLoader();
-        Thread.currentThread().setContextClassLoader(type.getClassLoader());
-        try {
-            return start.get();
-        } finally {
-            Thread.currentThread().setContextClassLoader(before);
-        }
     }
 
     private String readFromCanary() {

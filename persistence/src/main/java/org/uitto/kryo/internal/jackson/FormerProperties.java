@@ -19,8 +19,7 @@ import org.uitto.kryo.internal.jackson.JacksonStructure.Declared;
 final class FormerProperties {
     private record Declarations(
             Map<String, Declared> parts,
-            Optional<TypeIdFormat> typeId,
-            Map<Class<?>, Declared> subtypes,
+            Optional<JacksonSubtypes> subtypes,
             Map<String, String> aliases,
             List<String> removed) {}
 
@@ -36,31 +35,41 @@ final class FormerProperties {
     /** Changes {@code tree} so that no declared change distinguishes it from that of another release, and returns it. */
     @Nullable
     Object normalize(@Nullable Object tree) {
-        visit(tree, root, new HashMap<>());
+        visit(tree, null, root, new HashMap<>());
         return tree;
     }
 
     /** @param visited needed because several parts may lead to the same node */
-    private void visit(@Nullable Object node, Declared type, Map<Declared, Set<Object>> visited) {
+    private void visit(
+            @Nullable Object node, @Nullable Object holder, Declared type, Map<Declared, Set<Object>> visited) {
         if ((node instanceof Map || node instanceof List)
                 && visited.computeIfAbsent(type, any -> Collections.newSetFromMap(new IdentityHashMap<>()))
                         .add(node)) {
-            apply(node, type, UnaryOperator.identity(), visited);
+            apply(node, holder, type, UnaryOperator.identity(), visited);
         }
     }
 
     /** @param storedName adds the prefix and suffix of an unwrapped value to the name of a property */
     private void apply(
-            Object node, Declared type, UnaryOperator<String> storedName, Map<Declared, Set<Object>> visited) {
+            Object node,
+            @Nullable Object holder,
+            Declared type,
+            UnaryOperator<String> storedName,
+            Map<Declared, Set<Object>> visited) {
         Declarations declared = byType.computeIfAbsent(type, this::declarationsOf);
-        if (declared.typeId.isPresent()) {
-            TypeIdFormat format = declared.typeId.get();
-            Optional<Declared> subtype = format.idOf(node)
+        if (declared.subtypes.isPresent()) {
+            JacksonSubtypes subtypes = declared.subtypes.get();
+            TypeIdFormat format = subtypes.format;
+            Optional<Declared> subtype = format.idOf(node, holder)
                     .map(id -> declared.parts.get(format.partName(id)))
-                    .or(() -> structure.classOf(node, type).map(declared.subtypes::get));
+                    .or(() -> subtypes.findByReading(node, declared.parts.values()));
             Object content = format.contentOf(node);
             replaceNames(content, declared, storedName);
-            subtype.ifPresent(found -> visit(content, found, visited));
+            if (subtype.isPresent()) {
+                visit(content, null, subtype.get(), visited);
+            } else if (type.member() != null) { // The declarations of the base type still apply.
+                visit(node, holder, new Declared(type.javaType(), false, null), visited);
+            }
             return;
         }
         replaceNames(node, declared, storedName);
@@ -69,9 +78,10 @@ final class FormerProperties {
                 String pattern = name.substring(
                         name.indexOf(JacksonStructure.UNWRAPPED) + JacksonStructure.UNWRAPPED.length(),
                         name.length() - 1);
-                apply(node, part, inner -> storedName.apply(pattern.replace("*", inner)), visited);
+                apply(node, holder, part, inner -> storedName.apply(pattern.replace("*", inner)), visited);
             } else {
-                JacksonDifferences.select(node, storedName.apply(name)).forEach(inner -> visit(inner, part, visited));
+                JacksonDifferences.select(node, storedName.apply(name))
+                        .forEach(inner -> visit(inner, node, part, visited));
             }
         });
     }
@@ -99,15 +109,11 @@ final class FormerProperties {
 
     private Declarations declarationsOf(Declared type) {
         if (JacksonStructure.isScalar(type)) {
-            return new Declarations(Map.of(), Optional.empty(), Map.of(), Map.of(), List.of());
+            return new Declarations(Map.of(), Optional.empty(), Map.of(), List.of());
         }
-        Map<String, Declared> parts = structure.partsOf(type, true);
-        Map<Class<?>, Declared> subtypes = new HashMap<>();
-        parts.values().stream().filter(Declared::isExact).forEach(subtype -> subtypes.put(subtype.raw(), subtype));
         return new Declarations(
-                parts,
-                structure.typeSerializerOf(type).map(TypeIdFormat::of),
-                subtypes,
+                structure.partsOf(type, true),
+                structure.subtypesOf(type),
                 structure.aliasesOf(type),
                 structure.ignoredNamesOf(type));
     }

@@ -2,8 +2,7 @@ package org.uitto.kryo.internal.jackson;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,7 @@ final class JacksonComparison {
     private final List<JacksonDifferences.Difference> all = new ArrayList<>();
 
     /** The types that enclose the one that is being compared. */
-    private final Map<Declared, JacksonDifferences> enclosing = new HashMap<>();
+    private final Map<Declared, JacksonDifferences> enclosing = new LinkedHashMap<>();
 
     private JacksonComparison(JacksonStructure structure, Class<?> root) {
         this.structure = structure;
@@ -42,8 +41,26 @@ final class JacksonComparison {
     }
 
     private JacksonDifferences compare(Object stored, Declared type, List<String> path) {
-        if (stored.equals(JacksonStructure.RECURSIVE) && enclosing.containsKey(type)) {
-            return enclosing.get(type);
+        if (stored.equals(JacksonStructure.RECURSIVE)) {
+            // The annotations that declare the subtypes may have moved to a property.
+            Optional<JacksonDifferences> outer = Optional.ofNullable(enclosing.get(type))
+                    .or(() -> enclosing.keySet().stream()
+                            .filter(each -> each.javaType().equals(type.javaType()) && each.isExact() == type.isExact())
+                            .findFirst()
+                            .map(enclosing::get));
+            if (outer.isPresent()) {
+                return outer.get();
+            }
+        } else if (stored instanceof Map<?, ?> parts
+                && parts.keySet().stream().map(Object::toString).noneMatch(JacksonDifferences::isSubtype)) {
+            // The type may have become polymorphic.
+            var part = structure
+                    .subtypesOf(type)
+                    .flatMap(JacksonSubtypes::defaultPart)
+                    .orElse(null);
+            if (part != null) {
+                return compare(stored, part.getValue(), new Place(type, path).pathTo(part.getKey()));
+            }
         }
         Place place = new Place(type, path);
         if (stored instanceof List<?> constants && type.raw().isEnum()) {
@@ -75,11 +92,10 @@ final class JacksonComparison {
 
         void compareParts(Map<Object, Object> stored) {
             Map<String, Declared> present = structure.partsOf(type, true);
-            structure
-                    .typeSerializerOf(type)
-                    .map(TypeIdFormat::of)
-                    .filter(TypeIdFormat::hasCustomResolver)
-                    .ifPresent(format -> translateIds(format, stored.keySet(), present));
+            found.subtypes = structure
+                    .subtypesOf(type)
+                    .map(subtypes -> new RecordedSubtypes(structure, subtypes, stored))
+                    .orElse(null);
             Map<String, String> aliases = structure.aliasesOf(type);
             Set<String> written = structure.partsOf(type, false).keySet();
             Set<String> added = new TreeSet<>(written);
@@ -131,35 +147,6 @@ final class JacksonComparison {
             }
         }
 
-        /**
-         * The subtypes of a custom resolver are recorded by their class names. A class without a record may have been renamed, so it gets the name of
-         * a subtype that no longer exists. A node whose class is unknown is compared with all subtypes.
-         */
-        private void translateIds(TypeIdFormat format, Set<Object> recorded, Map<String, Declared> present) {
-            List<String> subtypes = recorded.stream()
-                    .map(Object::toString)
-                    .filter(JacksonDifferences::isSubtype)
-                    .toList();
-            if (subtypes.isEmpty()) {
-                return; // The type was not polymorphic.
-            }
-            Map<Class<?>, String> ids = new HashMap<>();
-            present.forEach((name, subtype) -> {
-                if (recorded.contains(name)) {
-                    ids.put(subtype.raw(), TypeIdFormat.idIn(name));
-                }
-            });
-            String absent = subtypes.stream()
-                    .filter(name -> !present.containsKey(name))
-                    .findFirst()
-                    .map(TypeIdFormat::idIn)
-                    .orElse("");
-            found.withRecordedId = node -> structure
-                    .classOf(node, type)
-                    .<Object>map(subtype -> Arrays.asList(ids.getOrDefault(subtype, absent), format.contentOf(node)))
-                    .orElseGet(() -> format.withoutId(node));
-        }
-
         private void addNewProperties(Map<Object, Object> stored, Set<String> written, Set<String> added) {
             for (String name : written) {
                 if (added.contains(name) && !name.startsWith("(") && !name.startsWith("[")) {
@@ -190,10 +177,15 @@ final class JacksonComparison {
                     node -> valuesOf(node, name, description).flatMap(JacksonDifferences::valuesIn);
             if (name.startsWith("[")) {
                 add(Kind.CHANGED, "", "is no longer the same kind of collection", JacksonDifferences::valuesIn);
+            } else if (JacksonDifferences.isSubtype(name)) {
+                Place subtype = new Place(type, pathTo(name));
+                subtype.add(Kind.CHANGED, "", "no longer exists", JacksonDifferences::valuesIn);
+                found.parts.put(name, subtype.found);
             } else if (name.startsWith("(")) {
                 add(Kind.CHANGED, name, "no longer exists", values);
             } else if (structure.ignoredNamesOf(type).contains(name)) {
-                boolean isUnused = JacksonStructure.namesIn(type.raw(), "org.uitto.kryo.NotMigrated")
+                boolean isUnused = structure
+                        .declaredNames(type.raw(), "org.uitto.kryo.NotMigrated")
                         .contains(name);
                 add(
                         isUnused ? Kind.UNUSED : Kind.REMOVED,

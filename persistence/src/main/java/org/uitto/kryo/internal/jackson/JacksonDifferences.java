@@ -9,10 +9,10 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.FieldRemovals;
@@ -57,8 +57,9 @@ public final class JacksonDifferences {
     /** A part of a recursive class leads back to an enclosing instance. */
     final Map<String, JacksonDifferences> parts = new LinkedHashMap<>();
 
-    /** Replaces the id of a custom resolver in a node, because the names of the parts do not have it. */
-    UnaryOperator<Object> withRecordedId = UnaryOperator.identity();
+    /** Null unless the type is polymorphic. */
+    @Nullable
+    RecordedSubtypes subtypes;
 
     /** Those of the whole class; shared by all places. */
     final List<Difference> all;
@@ -94,9 +95,9 @@ public final class JacksonDifferences {
     /** Returns the differences that affect the tree {@code stored}, which the class writes again as {@code rewritten}. */
     List<Difference> affecting(@Nullable Object stored, Supplier<@Nullable Object> rewritten) {
         Map<Difference, Map<Object, Integer>> lost = new LinkedHashMap<>();
-        count(stored, 1, lost, new HashMap<>());
+        count(stored, null, 1, lost, new HashMap<>());
         if (lost.keySet().stream().anyMatch(each -> each.kind != Kind.ADDED)) {
-            count(rewritten.get(), -1, lost, new HashMap<>());
+            count(rewritten.get(), null, -1, lost, new HashMap<>());
         }
         lost.values().removeIf(counts -> counts.values().stream().noneMatch(count -> count > 0));
         return List.copyOf(lost.keySet());
@@ -104,16 +105,16 @@ public final class JacksonDifferences {
 
     /** @param visited needed because an object without an id is compared with all subtypes, which may lead to the same node */
     private void count(
-            @Nullable Object written,
+            @Nullable Object node,
+            @Nullable Object holder,
             int step,
             Map<Difference, Map<Object, Integer>> counts,
             Map<JacksonDifferences, Set<Object>> visited) {
-        if ((written instanceof Map || written instanceof List)
+        if ((node instanceof Map || node instanceof List)
                 && !visited.computeIfAbsent(this, any -> Collections.newSetFromMap(new IdentityHashMap<>()))
-                        .add(written)) {
+                        .add(node)) {
             return;
         }
-        Object node = written == null ? null : withRecordedId.apply(written);
         for (Difference difference : own) {
             if (step > 0
                     || (difference.kind != Kind.MISREAD
@@ -126,18 +127,26 @@ public final class JacksonDifferences {
                                 .merge(data, step, Integer::sum));
             }
         }
-        parts.forEach((name, part) -> select(node, name).forEach(inner -> part.count(inner, step, counts, visited)));
+        if (subtypes == null) {
+            parts.forEach((name, part) ->
+                    select(node, name).forEach(inner -> part.count(inner, node, step, counts, visited)));
+        } else if (node != null) {
+            for (String name : subtypes.of(node, holder)) {
+                Objects.requireNonNull(parts.get(name)).count(subtypes.contentOf(node), null, step, counts, visited);
+            }
+        }
     }
 
     static boolean isSubtype(String part) {
-        return part.startsWith("(") && !part.contains(JacksonStructure.UNWRAPPED);
+        return part.startsWith("(")
+                && !part.startsWith(JacksonStructure.FORMER)
+                && !part.contains(JacksonStructure.UNWRAPPED);
     }
 
     /** Returns the nodes of a part of {@code node}. */
     static Collection<?> select(@Nullable Object node, String part) {
-        if (isSubtype(part)) {
-            int start = part.indexOf('=');
-            return ofSubtype(node, part.substring(1, Math.max(1, start)), TypeIdFormat.idIn(part));
+        if (isSubtype(part)) { // The type is no longer polymorphic.
+            return node == null ? List.of() : List.of(node);
         } else if (node instanceof Map<?, ?> map) {
             return switch (part) {
                 case JacksonStructure.KEY -> map.keySet();
@@ -148,21 +157,17 @@ public final class JacksonDifferences {
                             : map.containsKey(part) ? Collections.singleton(map.get(part)) : List.of();
             };
         }
-        return node instanceof List<?> elements && part.startsWith("[") ? elements : List.of();
+        return node instanceof List<?> elements && part.startsWith("[") ? withWrappedElements(elements) : List.of();
     }
 
-    /** The id is a property, the only key of a wrapper, or the first element of one. An object without an id may have any subtype. */
-    private static Collection<?> ofSubtype(@Nullable Object node, String property, String id) {
-        if (node instanceof Map<?, ?> map) {
-            return property.isEmpty() && map.containsKey(id)
-                    ? Collections.singleton(map.get(id))
-                    : !map.containsKey(property) || textOf(map.get(property)).equals(id) ? List.of(map) : List.of();
-        }
-        return node instanceof List<?> pair
-                        && pair.size() == 2
-                        && textOf(pair.get(0)).equals(id)
-                ? pair.subList(1, 2)
-                : List.of();
+    /** A collection with a type id is an array of that id and the elements. Both readings are compared. */
+    private static List<?> withWrappedElements(List<?> array) {
+        return array.size() == 2
+                        && !(array.get(0) instanceof List)
+                        && array.get(0) != null
+                        && array.get(1) instanceof List<?> elements
+                ? Stream.concat(array.stream(), elements.stream()).toList()
+                : array;
     }
 
     private static Map<String, ?> unwrapped(Map<?, ?> holder, String part) {

@@ -46,7 +46,7 @@ public record JacksonObject(Object value) {
     }
 
     /** Calls a method that returns a collection or null. */
-    List<JacksonObject> list(String name, Object... arguments) {
+    List<JacksonObject> list(String name, @Nullable Object... arguments) {
         return find(name, arguments).stream()
                 .flatMap(all -> ((Collection<?>) all.value).stream())
                 .map(JacksonObject::new)

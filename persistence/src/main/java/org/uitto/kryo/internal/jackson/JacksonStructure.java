@@ -3,8 +3,6 @@ package org.uitto.kryo.internal.jackson;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Method;
-import java.lang.reflect.Type;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.uitto.kryo.internal.ClassModel;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.Reflection;
 
@@ -37,6 +35,9 @@ public final class JacksonStructure {
     /** Classes that all refer to each other have a description of exponential size. */
     private static final int MAX_OBJECTS = 20_000;
 
+    /** A generic class may contain itself with ever longer type arguments. */
+    private static final int MAX_DEPTH = 100;
+
     private static final Pattern ALIAS = Pattern.compile(Pattern.quote(FORMER) + "([^\"]+)\":\"([^\"]+)\"");
     private static final String NUMBER_OR_BOOLEAN =
             "(?i:(java\\.lang\\.)?(boolean|byte|short|int|integer|long|float|double)|java\\.math\\.Big\\w+)";
@@ -46,7 +47,7 @@ public final class JacksonStructure {
 
     final JacksonObject mapper;
     final JacksonObject config;
-    private final Method convertValue;
+    private final JacksonMapper jackson;
 
     /** The properties in the descriptions so far. */
     final Set<String> names = new TreeSet<>();
@@ -64,19 +65,21 @@ public final class JacksonStructure {
      * A declared type.
      *
      * @param isExact whether the values have exactly this class, because it is one of the subtypes of the declared one
+     * @param member the field, method or parameter that holds the values, if it has {@code @JsonTypeInfo}
      */
-    record Declared(JacksonObject javaType, boolean isExact) {
-        Class<?> raw() {
-            return (Class<?>) javaType.get("getRawClass").value();
+    record Declared(
+            JacksonObject javaType,
+            Class<?> raw,
+            boolean isExact,
+            @Nullable PolymorphicMember member) {
+        Declared(JacksonObject javaType, boolean isExact, @Nullable PolymorphicMember member) {
+            this(javaType, (Class<?>) javaType.get("getRawClass").value(), isExact, member);
         }
     }
 
     public JacksonStructure(JacksonMapper mapper) {
         this.mapper = new JacksonObject(mapper.mapper());
-        this.convertValue = mapper.method(
-                "convertValue",
-                Object.class,
-                mapper.method("constructType", Type.class).getReturnType());
+        this.jackson = mapper;
         this.config = this.mapper.get("getDeserializationConfig");
     }
 
@@ -153,18 +156,23 @@ public final class JacksonStructure {
 
     private Object describe(Declared type, Set<Declared> enclosing) {
         if (type.raw().isEnum()) {
-            return Stream.of(type.raw().getEnumConstants())
+            List<Object> constants = Stream.of(type.raw().getEnumConstants())
                     .map(constant ->
                             mapper.get("convertValue", constant, Object.class).value())
                     .sorted(Comparator.comparing(Object::toString))
                     .toList();
+            // A constant with a type id is no single value.
+            return constants.stream().allMatch(Comparable.class::isInstance)
+                    ? constants
+                    : type.raw().getTypeName();
         } else if (isScalar(type)) {
             return type.raw().getTypeName();
         } else if (!enclosing.add(type)) {
             return RECURSIVE;
-        } else if (++objectCount > MAX_OBJECTS) {
-            throw new IllegalStateException("The properties of a Jackson class lead to more than " + MAX_OBJECTS
-                    + " objects, among them " + type.raw().getName());
+        } else if (++objectCount > MAX_OBJECTS || enclosing.size() > MAX_DEPTH) {
+            throw new IllegalStateException(
+                    "The properties of a Jackson class lead to more than " + MAX_OBJECTS + " objects or " + MAX_DEPTH
+                            + " levels, among them " + type.raw().getName());
         }
         Map<String, Object> description = new TreeMap<>();
         partsOf(type, false).forEach((name, part) -> description.put(name, describe(part, enclosing)));
@@ -172,7 +180,7 @@ public final class JacksonStructure {
         if (includesFormerNames) {
             Map<String, String> former = aliasesOf(type);
             formerNames.addAll(former.keySet());
-            formerNames.addAll(namesIn(type.raw(), REMOVED));
+            formerNames.addAll(declaredNames(type.raw(), REMOVED));
             ignoredNames.addAll(ignoredByJackson(type));
             ignoredNamesOf(type).forEach(name -> former.putIfAbsent(name, ""));
             former.forEach((name, present) -> description.put(FORMER + name, present));
@@ -200,22 +208,32 @@ public final class JacksonStructure {
                 .toList();
     }
 
-    /** Returns Jackson's definitions of the properties that are read. */
+    /** Returns Jackson's definitions of the properties that are read: those of the class, and then those of its builder that the class writes. */
     List<JacksonObject> definitionsOf(Declared type) {
-        return type.javaType.is("isContainerType")
-                ? List.of()
-                : config.get("introspect", type.javaType).list("findProperties").stream()
-                        .filter(property -> property.is("couldDeserialize"))
-                        .toList();
-    }
-
-    /** A subtype with a logical name is written in any case, but read only if it is registered, as with {@code @JsonSubTypes}. */
-    private boolean isReadableSubtype(Class<?> base, String id) {
-        return config.find("findTypeDeserializer", mapper.get("constructType", base))
-                .flatMap(deserializer -> deserializer.find("getTypeIdResolver"))
-                .filter(resolver -> resolver.value().getClass().getSimpleName().equals("TypeNameIdResolver"))
-                .map(resolver -> resolver.find("typeFromId", null, id).isPresent())
-                .orElse(true);
+        if (type.javaType.is("isContainerType")) {
+            return List.of();
+        }
+        JacksonObject bean = config.get("introspect", type.javaType);
+        List<JacksonObject> own = bean.list("findProperties");
+        Stream<JacksonObject> ofBuilder = bean.find("findPOJOBuilder").stream().flatMap(builder -> {
+            List<JacksonObject> written =
+                    mapper
+                            .get("getSerializationConfig")
+                            .get("introspect", type.javaType)
+                            .list("findProperties")
+                            .stream()
+                            .map(property -> property.get("getName"))
+                            .toList();
+            // An interface without getters does not show what is written.
+            return config
+                    .get("introspectForBuilder", mapper.get("constructType", builder), bean)
+                    .list("findProperties")
+                    .stream()
+                    .filter(property -> written.isEmpty() || written.contains(property.get("getName")));
+        });
+        return Stream.concat(own.stream(), ofBuilder)
+                .filter(property -> property.is("couldDeserialize"))
+                .toList();
     }
 
     static boolean isScalar(Declared type) {
@@ -223,124 +241,104 @@ public final class JacksonStructure {
         return raw.isEnum()
                 || raw == byte[].class
                 || raw == char[].class
-                || (!type.javaType.is("isContainerType") && !raw.isRecord() && ClassPathIndex.isLibraryClass(raw));
+                || (type.member == null
+                        && !type.javaType.is("isContainerType")
+                        && !raw.isRecord()
+                        && ClassPathIndex.isLibraryClass(raw));
     }
 
     Declared declared(Class<?> type) {
-        return declared(mapper.get("constructType", type));
+        return declared(mapper.get("constructType", type), null);
     }
 
     /** An optional value, and a class with {@code @JsonValue}, are written as their content. */
-    private Declared declared(JacksonObject javaType) {
-        Declared type = new Declared(javaType, false);
+    private Declared declared(JacksonObject javaType, @Nullable PolymorphicMember member) {
         if (javaType.is("isReferenceType")) {
-            return declared(javaType.get("getReferencedType"));
+            return contentOf(javaType, member);
         }
-        return isScalar(type) || javaType.is("isContainerType")
-                ? type
-                : mapper.get("getSerializationConfig")
-                        .get("introspect", javaType)
-                        .find("findJsonValueAccessor")
-                        .map(accessor -> declared(accessor.get("getType")))
-                        .orElse(type);
+        Declared type = new Declared(javaType, false, member);
+        if (isScalar(type) || javaType.is("isContainerType")) {
+            return type;
+        } else if (member != null && ClassPathIndex.isLibraryClass(type.raw)) { // Only registered subtypes are known.
+            return subtypesOf(type)
+                            .filter(found -> !found.parts(false).isEmpty())
+                            .isPresent()
+                    ? type
+                    : declared(javaType, null);
+        }
+        JacksonObject bean = mapper.get("getSerializationConfig").get("introspect", javaType);
+        return bean.find("findJsonValueAccessor")
+                .map(accessor -> declared(accessor.get("getType"), null))
+                .orElseGet(() -> subtypesOf(type).isPresent()
+                        ? type
+                        : new Declared(refined(javaType, bean.get("getClassInfo")), false, member));
+    }
+
+    /** The annotations of a member do not reach the content of a nested container. */
+    private Declared contentOf(JacksonObject container, @Nullable PolymorphicMember member) {
+        JacksonObject content = container.get("getContentType");
+        return declared(content, content.is("isContainerType") ? null : member);
+    }
+
+    private Declared typeOf(JacksonObject property) {
+        JacksonObject member = property.get("getPrimaryMember");
+        return declared(refined(property.get("getPrimaryType"), member), PolymorphicMember.of(member));
+    }
+
+    /** Applies {@code as}, {@code keyAs} and {@code contentAs} of {@code @JsonDeserialize}. */
+    private JacksonObject refined(JacksonObject javaType, JacksonObject annotated) {
+        try {
+            return config.get("getAnnotationIntrospector")
+                    .get("refineDeserializationType", config, annotated, javaType);
+        } catch (IllegalStateException inheritedFromSupertype) {
+            return javaType;
+        }
     }
 
     /** @param isReading whether to include the names that are only read */
     Map<String, Declared> partsOf(Declared type, boolean isReading) {
         if (type.javaType.is("isContainerType")) {
-            Declared content = declared(type.javaType.get("getContentType"));
+            Declared content = contentOf(type.javaType, type.member);
             if (type.javaType.is("isMapLikeType")) {
-                return Map.of(KEY, declared(type.javaType.get("getKeyType")), VALUE, content);
+                return Map.of(KEY, declared(type.javaType.get("getKeyType"), null), VALUE, content);
             } else if (Set.class.isAssignableFrom(type.raw())
                     || scala.collection.Set.class.isAssignableFrom(type.raw())) {
                 return Map.of(SET_ELEMENT, content);
             }
             return isReading ? Map.of(ELEMENT, content, SET_ELEMENT, content) : Map.of(ELEMENT, content);
         }
-        return typeSerializerOf(type)
-                .map(serializer -> subtypesOf(type.raw(), serializer, isReading))
+        return subtypesOf(type)
+                .map(subtypes -> subtypes.parts(isReading))
                 .orElseGet(() -> propertiesOf(type, isReading));
     }
 
-    /** Lets Jackson read an object that has no id, or that of a custom resolver; empty if it cannot be read without the enclosing value. */
-    Optional<Class<?>> classOf(Object node, Declared base) {
-        try {
-            return Optional.ofNullable(Reflection.call(
-                            convertValue, mapper.value(), node, base.javaType().value()))
-                    .map(Object::getClass);
-        } catch (RuntimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** Returns the writer of the type id; empty unless the parts of {@code type} are its subtypes. */
-    Optional<JacksonObject> typeSerializerOf(Declared type) {
-        return type.isExact || type.javaType.is("isContainerType")
-                ? Optional.empty()
-                : mapper.get("getSerializerProviderInstance").find("findTypeSerializer", type.javaType);
-    }
-
-    private Map<String, Declared> subtypesOf(Class<?> base, JacksonObject typeSerializer, boolean isReading) {
-        Map<String, Declared> subtypes = new HashMap<>();
-        TypeIdFormat format = TypeIdFormat.of(typeSerializer);
-        List<Class<?>> classes = Stream.<Class<?>>concat(Stream.of(base), ClassModel.subtypesOf(base).stream())
-                .filter(ClassModel::isConcrete)
-                .distinct()
-                .toList();
-        classes.forEach(subtype -> {
-            String id = typeSerializer
-                    .find("getTypeIdResolver")
-                    .filter(resolver -> !format.hasCustomResolver()) // A custom one may need a value.
-                    .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
-                    .map(JacksonObject::toString)
-                    .orElseGet(() -> uniqueName(subtype, classes));
-            if (isReadableSubtype(base, id)) {
-                subtypes.put(format.partName(id), new Declared(mapper.get("constructType", subtype), true));
-            }
-        });
-        if (isReading) { // A renamed subtype is also registered under its former names.
-            JacksonObject annotations =
-                    config.get("introspectClassAnnotations", base).get("getClassInfo");
-            for (JacksonObject named :
-                    config.get("getSubtypeResolver").list("collectAndResolveSubtypesByTypeId", config, annotations)) {
-                named.find("getName")
-                        .filter(id -> base.isAssignableFrom(
-                                (Class<?>) named.get("getType").value()))
-                        .ifPresent(id -> subtypes.putIfAbsent(
-                                format.partName(id.toString()),
-                                new Declared(mapper.get("constructType", named.get("getType")), true)));
-            }
-        }
-        return subtypes;
-    }
-
-    private static String uniqueName(Class<?> type, List<Class<?>> all) {
-        boolean isShared = all.stream()
-                .anyMatch(other -> !other.equals(type) && other.getSimpleName().equals(type.getSimpleName()));
-        return isShared ? type.getName() : type.getSimpleName();
+    /** Returns the subtypes of {@code type}; empty unless they are its parts. */
+    Optional<JacksonSubtypes> subtypesOf(Declared type) {
+        return JacksonSubtypes.of(jackson, type);
     }
 
     private Map<String, Declared> propertiesOf(Declared type, boolean isReading) {
         Map<String, Declared> properties = new HashMap<>();
-        JacksonObject bean = config.get("introspect", type.javaType);
-        for (JacksonObject property : bean.list("findProperties")) {
-            if (property.is("couldDeserialize")) {
-                Declared declared = declared(property.get("getPrimaryType"));
-                String name = property.get("getName").toString();
-                // The properties of an unwrapped value are stored in its holder, possibly with a prefix or suffix.
-                properties.put(
-                        config.get("getAnnotationIntrospector")
-                                .find("findUnwrappingNameTransformer", property.get("getPrimaryMember"))
-                                .map(names -> "(" + name + UNWRAPPED + names.get("transform", "*") + ")")
-                                .orElse(name),
-                        declared);
-                if (isReading) {
-                    aliasesOf(property).forEach(alias -> properties.putIfAbsent(alias, declared));
-                }
+        Map<String, Declared> aliases = new HashMap<>();
+        for (JacksonObject property : definitionsOf(type)) {
+            Declared declared = typeOf(property);
+            String name = property.get("getName").toString();
+            // The properties of an unwrapped value are stored in its holder, possibly with a prefix or suffix.
+            properties.putIfAbsent(
+                    config.get("getAnnotationIntrospector")
+                            .find("findUnwrappingNameTransformer", property.get("getPrimaryMember"))
+                            .map(names -> "(" + name + UNWRAPPED + names.get("transform", "*") + ")")
+                            .orElse(name),
+                    declared);
+            if (isReading) {
+                aliasesOf(property).forEach(alias -> aliases.putIfAbsent(alias, declared));
             }
         }
+        aliases.forEach(properties::putIfAbsent);
         if (type.raw().isRecord()) { // Its constructor has a parameter even for an ignored component.
-            bean.list("getIgnoredPropertyNames").forEach(name -> properties.remove(name.toString()));
+            config.get("introspect", type.javaType)
+                    .list("getIgnoredPropertyNames")
+                    .forEach(name -> properties.remove(name.toString()));
         }
         ignoredByJackson(type).forEach(properties::remove);
         return properties;
@@ -348,7 +346,17 @@ public final class JacksonStructure {
 
     /** Returns the properties that are declared as removed. */
     List<String> ignoredNamesOf(Declared type) {
-        return Stream.concat(ignoredByJackson(type).stream(), namesIn(type.raw(), REMOVED).stream())
+        return Stream.concat(ignoredByJackson(type).stream(), declaredNames(type.raw(), REMOVED).stream())
+                .toList();
+    }
+
+    /** Returns the names in an annotation of a class, and of a supertype whose {@code @JsonDeserialize} names this class, which may be generated. */
+    List<String> declaredNames(Class<?> type, String annotation) {
+        Stream<Class<?>> supertypes = Stream.<Class<?>>concat(
+                        Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                .filter(supertype -> !namesIn(supertype, annotation).isEmpty() && declared(supertype).raw == type);
+        return Stream.concat(Stream.of(type), supertypes)
+                .flatMap(each -> namesIn(each, annotation).stream())
                 .toList();
     }
 

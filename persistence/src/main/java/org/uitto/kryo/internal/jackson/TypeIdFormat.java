@@ -1,21 +1,23 @@
 package org.uitto.kryo.internal.jackson;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ClassPathIndex;
 
-/** Where a {@linkplain JacksonMapper#readTree tree} has the id of a subtype: in a property, as the key of a wrapper, or first in an array of two. */
-record TypeIdFormat(Optional<String> property, boolean hasWrapperObject, boolean hasCustomResolver) {
+/** Where a {@linkplain JacksonMapper#readTree tree} has the id of a subtype: in a property of the object or of its holder, as the key of a wrapper, or first in an array of two. */
+record TypeIdFormat(
+        Optional<String> property, boolean hasWrapperObject, boolean isExternal, boolean hasCustomResolver) {
     static TypeIdFormat of(JacksonObject typeSerializer) {
+        String inclusion = typeSerializer
+                .find("getTypeInclusion")
+                .map(JacksonObject::toString)
+                .orElse("");
         return new TypeIdFormat(
                 typeSerializer.find("getPropertyName").map(JacksonObject::toString),
-                typeSerializer
-                        .find("getTypeInclusion")
-                        .filter(inclusion -> inclusion.toString().equals("WRAPPER_OBJECT"))
-                        .isPresent(),
+                inclusion.equals("WRAPPER_OBJECT"),
+                inclusion.equals("EXTERNAL_PROPERTY"),
                 typeSerializer
                         .find("getTypeIdResolver")
                         .filter(resolver ->
@@ -33,9 +35,13 @@ record TypeIdFormat(Optional<String> property, boolean hasWrapperObject, boolean
     }
 
     /** Returns the id in {@code node}; empty if it has none, or if only a custom resolver knows its subtype. */
-    Optional<String> idOf(Object node) {
+    Optional<String> idOf(Object node, @Nullable Object holder) {
         if (hasCustomResolver) {
             return Optional.empty();
+        } else if (isExternal
+                && holder instanceof Map<?, ?> outer
+                && property.map(outer::get).isPresent()) {
+            return property.map(outer::get).map(JacksonDifferences::textOf);
         } else if (node instanceof Map<?, ?> object) {
             return hasWrapperObject
                     ? object.keySet().stream().findFirst().map(Object::toString)
@@ -44,16 +50,6 @@ record TypeIdFormat(Optional<String> property, boolean hasWrapperObject, boolean
         return node instanceof List<?> pair && pair.size() == 2
                 ? Optional.of(JacksonDifferences.textOf(pair.get(0)))
                 : Optional.empty();
-    }
-
-    /** Returns the other properties of an object, or else {@code node}. */
-    Object withoutId(Object node) {
-        if (!(contentOf(node) instanceof Map<?, ?> object)) {
-            return node;
-        }
-        Map<?, ?> others = new LinkedHashMap<>(object);
-        property.ifPresent(others::remove);
-        return others;
     }
 
     /** Returns {@code node} without its wrapper, if it has one. */

@@ -336,9 +336,9 @@ public final class JacksonStructure {
         }
         aliases.forEach(properties::putIfAbsent);
         if (type.raw().isRecord()) { // Its constructor has a parameter even for an ignored component.
-            config.get("introspect", type.javaType)
-                    .list("getIgnoredPropertyNames")
-                    .forEach(name -> properties.remove(name.toString()));
+            JacksonObject bean = config.get("introspect", type.javaType);
+            var unused = bean.list("findProperties"); // Collects the ignored names.
+            bean.list("getIgnoredPropertyNames").forEach(name -> properties.remove(name.toString()));
         }
         ignoredByJackson(type).forEach(properties::remove);
         return properties;

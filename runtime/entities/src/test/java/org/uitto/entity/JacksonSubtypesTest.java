@@ -249,11 +249,11 @@ class JacksonSubtypesTest extends JacksonReleasesFixture {
         String renamed = first.replace("long " + property, "long cents");
         String withAlias = renamed.replace("long cents", "@JsonAlias(\"" + property + "\") long cents");
 
-        String error = ""
-                + withClass(
-                        compile(renamed),
-                        () -> assertThrows(
-                                KryoSerializationException.class, () -> read(old, release(renamed, writer))));
+        String error = withClass(compile(renamed), () -> {
+            KryoCodec reader = release(renamed, writer);
+            assertRefused(old, reader, property + " no longer exists");
+            return "" + assertThrows(KryoSerializationException.class, () -> read(old, reader));
+        });
         String value = withClass(compile(withAlias), () -> read(old, release(withAlias, writer)));
 
         assertTrue(error.contains(property + " no longer exists"), error);

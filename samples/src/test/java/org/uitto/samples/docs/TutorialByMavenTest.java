@@ -1,5 +1,6 @@
 package org.uitto.samples.docs;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,12 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows {@code docs/guide/getting-started.md} with Maven as a new user would: installs the library, builds the
- * project and runs its nodes.
+ * project and runs its nodes. It then packages the project as {@code docs/operate/deployment.md} describes.
  */
 @Tag("long")
 @Timeout(1200)
 class TutorialByMavenTest {
     private static final Pattern LIBRARY = Pattern.compile("`(mvn -Plibrary [^`]+)`");
+
+    private static final String DEPLOYMENT = "docs/operate/deployment.md";
 
     private final Tutorial tutorial = new Tutorial();
 
@@ -66,6 +69,33 @@ class TutorialByMavenTest {
 
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
         reporter.publishEntry("from an empty folder to the third deposit", seconds + " s");
+
+        runPackagedNodes(maven, project);
+    }
+
+    /** Their ids come from the jar's {@code application.conf}, so they start only if the page's include works. */
+    private void runPackagedNodes(MavenSandbox maven, Path project) throws IOException, InterruptedException {
+        Path pom = project.resolve("pom.xml");
+        String plugin = Block.with(DEPLOYMENT, "maven-shade-plugin").text();
+        Files.writeString(pom, Files.readString(pom).replace("</plugins>", plugin + "</plugins>"));
+        Files.writeString(project.resolve("src/main/resources/application.conf"), "uitto.node = ${NODE}\n", APPEND);
+        Block commands = Block.with(DEPLOYMENT, "-Dconfig.file");
+        maven.run(project, commands.lineWith("mvn "));
+
+        String settings = Block.with(DEPLOYMENT, "cluster = \"shop\"")
+                .text()
+                .replaceFirst("\n", "\ninclude classpath(\"application.conf\")\n")
+                .replace("node = a", "")
+                .replaceAll("10\\.0\\.0\\.(\\d):7351", "127.0.0.1:735$1")
+                .replace("\"/var/lib/shop\"", "packaged/${NODE}");
+        Path file = Files.writeString(folder.resolve("node.conf"), tutorial.withFreePorts(settings));
+        String start = commands.lineWith("java ").replace("/etc/uitto/node.conf", "'" + file + "'");
+        runNodes(
+                maven,
+                project,
+                Stream.of("a", "b", "c")
+                        .map(node -> "NODE=" + node + " " + start)
+                        .toList());
     }
 
     private List<String> commands(String part) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +36,7 @@ import org.uitto.entity.records.Records;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Removed;
 import org.uitto.reach.internal.PortAllocator;
+import org.uitto.replicated.ReplicationException.IdempotencyKeyReused;
 import org.uitto.replicated.ReplicationException.Rejected;
 import org.uitto.replicated.SnapshotOutcome.Result;
 import org.uitto.settings.NodeConfig;
@@ -104,6 +106,27 @@ class RecordRollbackTest {
         assertTrue(newer.create("a", new Newer(1, 0)));
         assertRejected("cents", () -> newer.withIdempotencyKey("key").update("a", account -> new Newer(2, 50)));
         assertEquals(Optional.of(new Newer(2, 0)), newer.update("a", account -> new Newer(account.euros() + 1, 0)));
+    }
+
+    /** Both releases have the field, and only the second fills it. */
+    @Test
+    void anotherReleaseRecognizesARepeatOnlyByItsFingerprint() {
+        UnaryOperator<Newer> leaving = account -> new Newer(account.euros() + 1, account.cents());
+        UnaryOperator<Newer> filling = account -> new Newer(account.euros() + 1, 50);
+        var first = deploy(Newer.class, context -> new RecordBehavior<Newer>(context) {});
+        first.create("a", new Newer(0, 0));
+        first.withIdempotencyKey("plain").update("a", leaving);
+        first.withIdempotencyKey("key", "add 1").update("a", leaving);
+
+        var second = deploy(Newer.class, context -> new RecordBehavior<Newer>(context) {});
+
+        assertThrows(
+                IdempotencyKeyReused.class,
+                () -> second.withIdempotencyKey("plain").update("a", filling));
+        assertEquals(
+                Optional.of(new Newer(2, 0)),
+                second.withIdempotencyKey("key", "add 1").update("a", filling));
+        assertEquals(Optional.of(new Newer(2, 0)), second.get("a"));
     }
 
     @Removed("cents")

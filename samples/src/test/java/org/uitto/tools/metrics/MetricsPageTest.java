@@ -7,6 +7,7 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.File;
@@ -277,7 +278,9 @@ class MetricsPageTest {
 
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         UittoMetrics metrics = UittoMetrics.bind(system, registry);
+        new JvmMemoryMetrics().bindTo(registry); // The dashboard also shows the heap.
 
+        assertTrue(registry.scrape().contains("jvm_memory_used_bytes{area=\"heap\""));
         await("the group's meters")
                 .until(() -> registry.scrape()
                         .contains("uitto_group_role{cluster=\"metrics-test\",group=\"counter\",node=\"a\"}"));

@@ -85,10 +85,12 @@ class TutorialByMavenTest {
         String settings = Block.with(DEPLOYMENT, "cluster = \"shop\"")
                 .text()
                 .replaceFirst("\n", "\ninclude classpath(\"application.conf\")\n")
-                .replace("node = a", "")
-                .replaceAll("10\\.0\\.0\\.(\\d):7351", "127.0.0.1:735$1")
-                .replace("\"/var/lib/shop\"", "packaged/${NODE}");
-        Path file = Files.writeString(folder.resolve("node.conf"), tutorial.withFreePorts(settings));
+                .replace("node = a", "");
+        String overrides = """
+                uitto.members { a = "127.0.0.1:7351", b = "127.0.0.1:7352", c = "127.0.0.1:7353" }
+                uitto.data-directory = "packaged/"${NODE}
+                """;
+        Path file = Files.writeString(folder.resolve("node.conf"), settings + "\n" + tutorial.withFreePorts(overrides));
         String start = commands.lineWith("java ").replace("/etc/uitto/node.conf", "'" + file + "'");
         runNodes(
                 maven,

@@ -27,6 +27,9 @@ public final class ProtocolVersion {
     /** Uitto 0.6: checked releases of an application, and backups that store each event once. */
     public static final int SIXTH = 6;
 
+    /** Uitto 0.7: shared logs and transactions. */
+    public static final int SEVENTH = 7;
+
     /** The latest version that this node supports. */
     public static final int PRESENT = SIXTH;
 

@@ -31,7 +31,7 @@ public final class ProtocolVersion {
     public static final int SEVENTH = 7;
 
     /** The latest version that this node supports. */
-    public static final int PRESENT = SIXTH;
+    public static final int PRESENT = SEVENTH;
 
     private ProtocolVersion() {}
 }

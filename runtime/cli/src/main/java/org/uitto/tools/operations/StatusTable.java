@@ -133,6 +133,7 @@ final class StatusTable {
             case 4 -> "0.4";
             case 5 -> "0.5";
             case 6 -> "0.6";
+            case 7 -> "0.7";
             default -> "?";
         };
     }

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 /**
  * Declares the version of a class that Kryo serializes field by field. It is stored with the data; a class without this annotation has
  * version 1. Raise {@link #value} in the release that adds a migration, and {@link #oldestReadable} in the one that removes it. Data that
- * still needs the migration is then refused, even if the release in between was skipped. See {@code docs/guide/schema-evolution.md}.
+ * still needs the migration is then refused, even if the release in between was skipped. See {@code docs/reference/class-changes.md}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -191,7 +191,7 @@ public final class SerializerBindings {
                 && (isMessage || (listener != null && versionCheck.isRecorded(value.getClass(), manifest)))) {
             throw new UnreadableBytesException(
                     "This release has no JacksonMigration for \"" + manifest
-                            + "\", and would read it as version 1. Deploy one whose migration has that currentVersion or supportedForwardVersion; see docs/operate/releases.md",
+                            + "\", and would read it as version 1. Deploy one whose migration has that currentVersion or supportedForwardVersion; see docs/reference/releases.md",
                     null);
         }
         compareVersion(value, serializerId, manifest, bytes, listener);
@@ -241,7 +241,7 @@ public final class SerializerBindings {
             throw new UnreadableBytesException(
                     "An earlier release has migrated \"" + manifest + "\", but this one would not migrate its property "
                             + unmigrated.get()
-                            + ". Restore its JacksonMigration in pekko.serialization.jackson.migrations; see docs/guide/schema-evolution.md",
+                            + ". Restore its JacksonMigration in pekko.serialization.jackson.migrations; see docs/reference/class-changes.md",
                     null);
         }
     }

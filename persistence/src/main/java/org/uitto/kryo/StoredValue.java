@@ -93,7 +93,7 @@ public final class StoredValue {
     }
 
     /**
-     * Deserializes the value with the classes of this process, by the rules of {@code docs/guide/schema-evolution.md}.
+     * Deserializes the value with the classes of this process, by the rules of {@code docs/reference/class-changes.md}.
      *
      * @param omissions receives the unknown fields, which are skipped; may be a {@link VersionListener}
      * @throws KryoSerializationException if other classes are needed. The caller must then keep the value

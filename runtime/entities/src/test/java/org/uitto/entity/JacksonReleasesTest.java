@@ -101,7 +101,7 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
     void eachRenameInTheManualKeepsTheValueThroughRolloutAndRollback(String annotation, int releaseCount)
             throws IOException {
         List<String> releases = Pattern.compile("`(@" + annotation + "\\(\"\\w+\"\\) long \\w+)`")
-                .matcher(Files.readString(Path.of("../../docs/operate/releases.md")))
+                .matcher(Files.readString(Path.of("../../docs/reference/releases.md")))
                 .results()
                 .map(property -> "record Account(" + property.group(1) + ") {}")
                 .toList();

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The application's classes of which a replica stores data in another version than that of its node. A later release must still be able to
- * read those versions; see {@code docs/guide/schema-evolution.md}.
+ * read those versions; see {@code docs/reference/class-changes.md}.
  *
  * @param isComplete whether all stored data has been checked. It is false while a check is running, while entities have failed, and for a node
  *     before Uitto 0.5

@@ -171,7 +171,7 @@ class ReleasedSchemasTest {
     }
 
     interface First {
-        record Deposited(int cents, String note) implements KryoSerializable {}
+        record Deposited(long cents, String note) implements KryoSerializable {}
     }
 
     interface Faulty {

@@ -153,7 +153,7 @@ public final class JacksonMigrations {
             LoggerFactory.getLogger(JacksonMigrations.class)
                     .warn(
                             "This node has no JacksonMigration for \"{}\", so it may misread such data, and writes version 1, which nodes with the migration"
-                                    + " transform again. Keep a migration with its currentVersion; see docs/guide/schema-evolution.md.",
+                                    + " transform again. Keep a migration with its currentVersion; see docs/reference/class-changes.md.",
                             stored.manifest);
         }
         return isNewer;

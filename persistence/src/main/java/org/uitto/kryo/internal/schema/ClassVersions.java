@@ -369,7 +369,7 @@ public final class ClassVersions {
         return "Restore the field " + source
                 + " and that code until \"uitto status\" shows no old version of the class. If no field was filled from it,"
                 + " annotate the class with @NotMigrated(\"" + source
-                + "\") instead; see docs/guide/schema-evolution.md";
+                + "\") instead; see docs/reference/class-changes.md";
     }
 
     /** Returns whether the local class has kept a field, but not the code that is known to have filled it. */

@@ -216,7 +216,7 @@ class RecordsTest {
     @Test
     void aRepeatGetsTheFirstResultWhateverHasHappenedSince() {
         users.create("carl", new User("carl", "", 0));
-        BlockingRecords<User> once = users.withIdempotencyKey("request-17");
+        BlockingRecords<User> once = users.withIdempotencyKey("request-17", "add 5 to carl");
         once.update("carl", user -> user.plus(5));
         once.update("carl", user -> user.plus(5));
         assertEquals(5, pointsOf("carl"));

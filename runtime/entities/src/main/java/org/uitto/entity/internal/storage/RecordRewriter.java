@@ -144,7 +144,7 @@ final class RecordRewriter {
         if (!kryo.bindings().migrations().hasMigration(className)) {
             throw new IllegalStateException("The disk store still has states of " + className
                     + " whose values its JacksonMigration must change. Restore the migration in pekko.serialization.jackson.migrations;"
-                    + " see docs/guide/schema-evolution.md");
+                    + " see docs/reference/class-changes.md");
         }
         migrating.add(className);
     }

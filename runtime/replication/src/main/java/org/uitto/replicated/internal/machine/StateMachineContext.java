@@ -61,7 +61,7 @@ public record StateMachineContext(
         return new TemporaryRejectionException(
                 subject
                         + " was not changed, because that could lose values: the leader's release lacks a stored field, which its log names, or its state has diverged."
-                        + " During a rolling update, retry the command. Otherwise deploy a release that has the field, or declares it as @Removed; see docs/operate/releases.md.");
+                        + " During a rolling update, retry the command. Otherwise deploy a release that has the field, or declares it as @Removed; see docs/reference/releases.md.");
     }
 
     /** Reads a stored command in order to handle it. Also fails if that would violate {@code RequiresAllFields}. */

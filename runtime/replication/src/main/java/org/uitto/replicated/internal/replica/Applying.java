@@ -116,7 +116,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                 + ", because another release of the application has written it. The replica serves nothing until it has copied"
                 + " the state of a peer. If no peer has the complete state, "
                 + (replica.applied.skipped().all().stream().allMatch(RemovedFields::hasNamed)
-                        ? "the removal can no longer be rolled back: deploy a release without these fields, or restore an earlier backup; see docs/operate/releases.md."
+                        ? "the removal can no longer be rolled back: deploy a release without these fields, or restore an earlier backup; see docs/reference/releases.md."
                         : "those values are lost: run that release with @Removed for these fields, take a snapshot on each node, and deploy this one again.");
         getContext().getLog().warn(reason);
         replica.applied.passToStore(); // The store closes only a state that it has been given.

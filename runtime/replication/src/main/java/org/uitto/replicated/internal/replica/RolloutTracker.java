@@ -173,7 +173,7 @@ final class RolloutTracker {
                     .getLog()
                     .info(
                             "Node {} runs another release of the application, so node {} keeps the stored data of {} unchanged for a rollback."
-                                    + " If the class paths of your nodes always differ, set uitto.release; see docs/operate/releases.md.",
+                                    + " If the class paths of your nodes always differ, set uitto.release; see docs/reference/releases.md.",
                             peer,
                             replica.setup.self(),
                             replica.setup.consistencyCheck().group().value());
@@ -222,7 +222,7 @@ final class RolloutTracker {
         if (name.isEmpty() && bindings.describeSetup(true).isEmpty()) {
             system.log()
                     .warn(
-                            "The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/operate/releases.md.");
+                            "The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/reference/releases.md.");
         }
         return ReleaseId.of(system);
     }

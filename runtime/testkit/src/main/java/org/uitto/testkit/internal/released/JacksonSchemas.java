@@ -41,7 +41,7 @@ record JacksonSchemas(ExtendedActorSystem system) {
                 .stream()
                 .map(name -> className + " now writes a property as \"" + name
                         + "\". Before a rolling update, all nodes and clients need a release with @JsonAlias(\"" + name
-                        + "\") on the old property; see docs/operate/releases.md.")
+                        + "\") on the old property; see docs/reference/releases.md.")
                 .toList();
     }
 
@@ -96,10 +96,11 @@ record JacksonSchemas(ExtendedActorSystem system) {
         List<String> differences = new JacksonStructure(mapper).differences(line.group(4), type);
         return differences.isEmpty()
                 ? new JacksonStructure(mapper).skippedMigration(line.group(4), type)
-                : Optional.of(String.join("; ", differences)
-                        + ". Declare an old name with @JsonAlias, and a removed property with @Removed; or "
-                        + migrate
-                        + " convert the data. A rolling update then needs two releases; see docs/operate/releases.md.");
+                : Optional.of(
+                        String.join("; ", differences)
+                                + ". Declare an old name with @JsonAlias, and a removed property with @Removed; or "
+                                + migrate
+                                + " convert the data. A rolling update then needs two releases; see docs/reference/releases.md.");
     }
 
     private static int versionOf(Optional<JacksonObject> migration, String method) {

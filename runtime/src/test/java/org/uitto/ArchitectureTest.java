@@ -63,8 +63,9 @@ import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.proxy.CommandRouter;
+import org.uitto.replicated.internal.release.ReleaseId;
 import org.uitto.replicated.internal.session.CommandTimestampReader;
-import org.uitto.replicated.internal.state.RemovedFields;
+import org.uitto.replicated.internal.state.SnapshotCodec;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
 /** Enforces the package dependencies that docs/internals/architecture.md describes, for persistence and runtime. */
@@ -309,7 +310,8 @@ class ArchitectureTest {
                             PageOutline.class,
                             CommandDigest.class,
                             OfflinePurge.class,
-                            RemovedFields.class,
+                            SnapshotCodec.class,
+                            ReleaseId.class,
                             CommandTimestampReader.class,
                             HandlerRunner.class,
                             AppliedEvent.class,
@@ -364,7 +366,8 @@ class ArchitectureTest {
     static final ArchRule MESSAGES_ARE_NOT_RECOGNIZED_BY_TEXT = noClasses()
             .that()
             .resideInAnyPackage(
-                    "..replicated.internal.(protocol|serialization|proxy|replica|session|memory)", "org.uitto.role..")
+                    "..replicated.internal.(protocol|serialization|proxy|release|replica|session|memory)",
+                    "org.uitto.role..")
             .should()
             .callMethod(String.class, "startsWith", String.class)
             .orShould()

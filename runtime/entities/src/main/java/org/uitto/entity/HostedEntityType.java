@@ -26,7 +26,7 @@ import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.internal.admin.SplitChecks.Participation;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.internal.machine.ReleaseId;
+import org.uitto.replicated.internal.release.ReleaseId;
 
 /**
  * Runs this node's replicas of the groups of an entity type: the first immediately, the others once the layout names

@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import org.uitto.log.store.SnapshotBytes;
-import org.uitto.replicated.internal.state.RemovedFields;
+import org.uitto.replicated.internal.state.SnapshotCodec;
 
 /** Reads a replica's snapshot in chunks, and keeps the last chunk. Blocks its thread. */
 final class RemoteSnapshot implements SnapshotBytes {
@@ -37,7 +37,7 @@ final class RemoteSnapshot implements SnapshotBytes {
     /** Returns the hashes of the removed fields, without reading the state; empty if the snapshot was replaced. */
     Optional<List<Integer>> removedFields() throws IOException {
         try {
-            return Optional.of(RemovedFields.hashesIn(this));
+            return Optional.of(SnapshotCodec.removedFieldHashes(this));
         } catch (UncheckedIOException e) {
             if (isReplaced) {
                 return Optional.empty();

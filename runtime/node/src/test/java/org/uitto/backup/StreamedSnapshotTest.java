@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.kryo.Omission;
 import org.uitto.log.EntryMetadata;
-import org.uitto.replicated.internal.codec.UnknownDataTracker;
+import org.uitto.replicated.internal.release.UnknownDataTracker;
 
 class StreamedSnapshotTest {
     private static final int CHUNK_BYTES = 100_000;

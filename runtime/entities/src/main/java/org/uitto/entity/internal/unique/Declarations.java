@@ -9,10 +9,10 @@ import org.uitto.entity.Unique;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.UniqueRows;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.internal.machine.ReleaseId;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.release.ReleaseId;
 
 /** Compares the constraints that this node's release declares with those in the group's state. Not thread-safe. */
 final class Declarations {

@@ -24,7 +24,6 @@ import org.uitto.log.EntryMetadata;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
-import org.uitto.replicated.internal.machine.ReleaseId;
 import org.uitto.replicated.internal.machine.Slices;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
@@ -39,6 +38,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.RoundTimeou
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.VerdictOverdue;
+import org.uitto.replicated.internal.release.ReleaseId;
 import org.uitto.replicated.internal.serialization.StateComparisonCodec;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.GroupStatus;

@@ -99,9 +99,8 @@ public sealed interface StateComparisonMessage {
      * Names the release of the application that a member runs. Needs protocol version 6.
      *
      * @param unreadableCount the stored values that it cannot read; {@link Long#MAX_VALUE} if that is unknown, or it serves nothing
-     * @param origin that of its state, see {@code StateOrigin}; {@link Long#MAX_VALUE} if the state must not be copied, and negated if it must be
      */
-    record ReleaseReport(Participant from, long release, long unreadableCount, long origin, boolean wantsReply)
+    record ReleaseReport(Participant from, long release, long unreadableCount, StateOffer state, boolean wantsReply)
             implements Remote {
         @Override
         public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {

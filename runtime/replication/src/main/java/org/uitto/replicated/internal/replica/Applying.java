@@ -12,7 +12,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.state.RemovedFields;
+import org.uitto.replicated.internal.release.MissingData;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.StateMachineNotification.Committed;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
@@ -76,13 +76,13 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         }
         resumeReads();
         replica.signals.applied(last);
-        replica.statuses.onStateChanged();
+        replica.release.onStateChanged();
     }
 
     @Override
     Behavior<ReplicaInput> afterTask() {
         super.afterTask();
-        replica.statuses.onStateChanged();
+        replica.release.onStateChanged();
         return this;
     }
 
@@ -115,7 +115,9 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         String reason = "The snapshot of this replica lacks " + replica.applied.skipped()
                 + ", because another release of the application has written it. The replica serves nothing until it has copied"
                 + " the state of a peer. If no peer has the complete state, "
-                + (replica.applied.skipped().all().stream().allMatch(RemovedFields::hasNamed)
+                + (replica.applied.skipped().all().stream()
+                                .map(MissingData::ofStored)
+                                .allMatch(MissingData::isRemovedField)
                         ? "the removal can no longer be rolled back: deploy a release without these fields, or restore an earlier backup; see docs/reference/releases.md."
                         : "those values are lost: run that release with @Removed for these fields, take a snapshot on each node, and deploy this one again.");
         getContext().getLog().warn(reason);

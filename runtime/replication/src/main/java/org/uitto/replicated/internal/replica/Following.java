@@ -56,7 +56,7 @@ final class Following<Command, Event, State> extends Applying<Command, Event, St
         if (replica.applied.skipped().isBehind()) {
             // Proxies are not notified of this leader, because its replies would be wrong.
             replica.leader.onLeaderChanged(gained.term(), Optional.empty());
-            replica.outdatedLeader.onLeading(gained.term());
+            replica.release.onElectedWhileBehind(gained.term());
             return this;
         }
         return Leading.enter(replica, gained, speculative);
@@ -64,7 +64,7 @@ final class Following<Command, Event, State> extends Applying<Command, Event, St
 
     private void onRetryOutdatedTransfer(RetryOutdatedTransfer reminder) {
         if (reminder.term() == replica.leader.term() && replica.leader.node().isEmpty()) {
-            replica.outdatedLeader.onLeading(replica.leader.term());
+            replica.release.onElectedWhileBehind(replica.leader.term());
         }
     }
 }

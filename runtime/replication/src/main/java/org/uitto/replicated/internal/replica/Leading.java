@@ -97,8 +97,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         replica.signals.leadershipGained(term, gained.lastIndexOfEarlierTerms());
         replica.comparison.leadershipGained(term);
         replica.repair.onLeadershipChanged(true);
-        replica.rollout.startRound();
-        replica.handover.startRound();
+        replica.release.onElected();
         replica.completeTransfers(TransferOutcome.Result.ABANDONED); // This node was re-elected.
         return leading;
     }
@@ -296,7 +295,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         replica.applied.apply(batch, leadership);
         if (batch.lastIndex() == lastIndexOfEarlierTerms) {
             leadership.startFrom(replica.applied.state());
-            replica.handover.startRound();
+            replica.release.onLeaderCaughtUp();
         }
     }
 
@@ -408,7 +407,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         replica.comparison.onStatus(status).filter(entry -> !isTransferring).ifPresent(this::propose);
         resumeCommands();
         resumeReads();
-        replica.handover.onRaftStatus(status);
+        replica.release.onRaftStatusOfLeader(status);
         super.onRaftStatus(status);
     }
 }

@@ -249,7 +249,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     }
 
     void onRaftStatus(GroupStatus status) {
-        replica.rollout.onRaftStatus(status);
+        replica.release.onRaftStatus(status);
         replica.statuses.onRaftStatus(status);
     }
 
@@ -303,7 +303,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
         replica.failure = new StateMachineFailed(
                 reason, Optional.of(cause).filter(Replica::isStorageFailure).map(StoreException::of));
         replica.raft.tell(replica.failure);
-        replica.release.logIfIncompatible();
+        replica.release.onHalted();
         return halt(false);
     }
 

@@ -32,6 +32,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChunkingEnabled;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaft;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaftStatus;
+import org.uitto.replicated.internal.release.ReleaseChecks;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
@@ -65,15 +66,11 @@ final class ReplicaContext<Command, Event, State> {
     final Snapshotter snapshots;
     final SnapshotExchange exchange;
     final AdminRequestHandler requests;
-    final OldVersionLeaderStepDown outdatedLeader;
     final StateRepair repair;
     final StateComparison comparison;
     final WaitingReads<Command, Event, State> reads;
     final StatusReporter<Event, State> statuses;
-    final OldVersionTracker versions;
-    final ReleaseHandover handover = new ReleaseHandover(this);
-    final RolloutTracker rollout = new RolloutTracker(this);
-    final ReleaseCheck release = new ReleaseCheck(this);
+    final ReleaseChecks<State> release;
     final NoticeQueue<State> notices = new NoticeQueue<>(this);
     final DiskSpaceReclaimer reclaimer = new DiskSpaceReclaimer(this);
 
@@ -164,14 +161,12 @@ final class ReplicaContext<Command, Event, State> {
         if (applied.diskStore().isPresent()) {
             repair.compareSamples();
         }
+        this.release = new ReleaseChecks<>(ReplicaReleaseHost.setupOf(this), definition, machine, applied);
         this.comparison =
-                new StateComparison(self, peers, this::requestRaftStatus, repair, rollout::onReport, applied, actor);
-        this.outdatedLeader = new OldVersionLeaderStepDown(self, applied, raft, actor);
+                new StateComparison(self, peers, this::requestRaftStatus, repair, release::onReport, applied, actor);
         this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, system);
-        this.versions = new OldVersionTracker(actor, applied, snapshots, rollout, memory, peers.checks());
-        applied.observeVersions(versions);
-        this.statuses = new StatusReporter<>(
-                actor, this::requestRaftStatus, applied, snapshots, repair, outdatedLeader, memory, versions, release);
+        this.statuses =
+                new StatusReporter<>(actor, this::requestRaftStatus, applied, snapshots, repair, memory, release);
 
         Runnable overloaded = OverloadCounters.of(actor, peers.group().value());
         this.limits = new EventAndReplySizeLimits(setup.settings(), LargeMessages.get(system));
@@ -192,7 +187,7 @@ final class ReplicaContext<Command, Event, State> {
                 this::execute,
                 command ->
                         repair.dispute().filter(reason -> !machine.isAllowedInDispute(applied.state(), command, true)),
-                () -> leader.other().isPresent() && release.unreadable().count() > 0);
+                () -> leader.other().isPresent() && release.hasUnreadableValues());
         ActorRef<ReplicaInput> replica = actor.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> replica.tell(new ChunkingEnabled()));
         memory.start();
@@ -248,7 +243,7 @@ final class ReplicaContext<Command, Event, State> {
     }
 
     private void onIncompleteState() {
-        execute(outdatedLeader::onRejectedWrite);
+        execute(release::onRejectedWrite);
     }
 
     private boolean isDisputed() {

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.divergence.StateRepair;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetStateError;
 import org.uitto.replicated.internal.protocol.ReplicaInput.StateDigested;
+import org.uitto.replicated.internal.release.ReleaseChecks;
+import org.uitto.replicated.internal.release.UnknownDataTracker;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.Snapshotter;
 import org.uitto.role.GroupStatus;
@@ -23,10 +24,8 @@ final class StatusReporter<Event, State> {
     private final CommittedState<Event, State> applied;
     private final Snapshotter snapshots;
     private final StateRepair repair;
-    private final OldVersionLeaderStepDown outdatedLeader;
     private final GroupMemoryLimit memory;
-    private final OldVersionTracker versions;
-    private final ReleaseCheck release;
+    private final ReleaseChecks<State> release;
     private final List<GetReplicaStatus> pending = new ArrayList<>();
 
     /** @param requestRaftStatus requests Raft's status, which arrives at {@link #onRaftStatus} */
@@ -36,25 +35,15 @@ final class StatusReporter<Event, State> {
             CommittedState<Event, State> applied,
             Snapshotter snapshots,
             StateRepair repair,
-            OldVersionLeaderStepDown outdatedLeader,
             GroupMemoryLimit memory,
-            OldVersionTracker versions,
-            ReleaseCheck release) {
+            ReleaseChecks<State> release) {
         this.context = context;
         this.requestRaftStatus = requestRaftStatus;
         this.applied = applied;
         this.snapshots = snapshots;
         this.repair = repair;
-        this.outdatedLeader = outdatedLeader;
         this.memory = memory;
-        this.versions = versions;
         this.release = release;
-    }
-
-    /** Called after entries were applied, or a task of the store has ended. */
-    void onStateChanged() {
-        versions.proceed();
-        release.logIfIncompatible();
     }
 
     /** Replies to {@code request} once Raft's status has arrived. */
@@ -95,7 +84,7 @@ final class StatusReporter<Event, State> {
         return new ReplicaStatus(
                 group.trouble()
                         .or(repair::error)
-                        .or(outdatedLeader::error)
+                        .or(release::error)
                         .or(snapshots::error)
                         .map(error -> group.withTrouble(error, group.nameConflict()))
                         .orElse(group),
@@ -105,7 +94,7 @@ final class StatusReporter<Event, State> {
                 skipped.isEmpty() ? digest : "",
                 applied.failedEntities(),
                 memory.reached(),
-                versions.status(group.log().snapshot()),
+                release.oldVersions(group.log().snapshot()),
                 applied.views(),
                 release.status());
     }

@@ -19,6 +19,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotReq
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ViewReport;
+import org.uitto.replicated.internal.protocol.StateOffer;
 
 /** Serializes comparison messages: one byte for the type, then the components in order. */
 public final class StateComparisonCodec {
@@ -62,7 +63,7 @@ public final class StateComparisonCodec {
             writeParticipant(output, report.from());
             output.writeLong(report.release());
             output.writeVarLong(report.unreadableCount(), true);
-            output.writeVarLong(report.origin(), true);
+            writeOffer(output, report.state());
             output.writeBoolean(report.wantsReply());
         } else {
             throw new KryoException("A replica-local message cannot be sent to another node: " + message);
@@ -92,12 +93,31 @@ public final class StateComparisonCodec {
                                 readParticipant(input),
                                 input.readLong(),
                                 input.readVarLong(true),
-                                input.readVarLong(true),
+                                readOffer(input),
                                 input.readBoolean());
                     default ->
                         throw new KryoException("Unknown state comparison message type " + kind
                                 + ". A newer version of Uitto wrote it: update this node");
                 });
+    }
+
+    /** Layout: the origin, negated for a sole voter; {@link Long#MAX_VALUE} without an offer. Origin 0 is the lowest, and needs no kind. */
+    private static void writeOffer(Output output, StateOffer offer) {
+        output.writeVarLong(
+                switch (offer.kind()) {
+                    case NONE -> Long.MAX_VALUE;
+                    case ORDINARY -> offer.origin();
+                    case OF_SOLE_VOTER -> -offer.origin();
+                },
+                true);
+    }
+
+    private static StateOffer readOffer(Input input) {
+        long number = input.readVarLong(true);
+        return number == Long.MAX_VALUE
+                ? StateOffer.NONE
+                : new StateOffer(
+                        number < 0 ? StateOffer.Kind.OF_SOLE_VOTER : StateOffer.Kind.ORDINARY, Math.abs(number));
     }
 
     private static void writeReport(Output output, ChecksumReport report) {

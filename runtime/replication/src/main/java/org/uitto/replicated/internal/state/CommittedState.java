@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -28,8 +27,6 @@ import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.SchemaHistory;
-import org.uitto.replicated.internal.codec.UnknownDataTracker;
-import org.uitto.replicated.internal.codec.UnknownDataTracker.Extent;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
@@ -37,6 +34,14 @@ import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.InheritedState;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.release.AppliedState;
+import org.uitto.replicated.internal.release.GroupClasses;
+import org.uitto.replicated.internal.release.MissingData;
+import org.uitto.replicated.internal.release.RemovedFields;
+import org.uitto.replicated.internal.release.StateOrigin;
+import org.uitto.replicated.internal.release.UnknownDataTracker;
+import org.uitto.replicated.internal.release.UnknownDataTracker.Extent;
+import org.uitto.replicated.internal.release.VersionObserver;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
@@ -46,7 +51,7 @@ import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 /**
  * Applies committed entries to the state machine and the sessions of a replica. A snapshot contains both.
  */
-public final class CommittedState<Event, State> {
+public final class CommittedState<Event, State> implements AppliedState<State> {
     private static final byte[] NO_BYTES = {};
 
     private final StateMachine<?, Event, State> machine;
@@ -114,11 +119,12 @@ public final class CommittedState<Event, State> {
         reader.expectWholeStates();
     }
 
+    @Override
     public void observeVersions(VersionObserver observer) {
         reader.versions = observer;
     }
 
-    /** Returns what the store knows of other versions, and records the data that it has skipped since the last call. */
+    @Override
     public StateStore.Versions storeVersions() {
         StateStore<State> store = machine.store();
         if (store == null) {
@@ -136,11 +142,12 @@ public final class CommittedState<Event, State> {
         isOpening = true;
     }
 
+    @Override
     public ValueCodec codec() {
         return codec;
     }
 
-    /** Returns the last index of the log at startup. */
+    @Override
     public long replayEnd() {
         return reader.replayEndsAtIndex;
     }
@@ -150,7 +157,7 @@ public final class CommittedState<Event, State> {
         roomCheck = check;
     }
 
-    /** Returns whether the entries that the log had at startup are still being applied. */
+    @Override
     public boolean isReplaying() {
         return index <= reader.replayEndsAtIndex;
     }
@@ -163,6 +170,7 @@ public final class CommittedState<Event, State> {
         passToStore();
     }
 
+    @Override
     public boolean isDiscarded() {
         return isDiscarded;
     }
@@ -217,6 +225,7 @@ public final class CommittedState<Event, State> {
         return machine.failures(state).needLog();
     }
 
+    @Override
     public State state() {
         return state;
     }
@@ -226,6 +235,7 @@ public final class CommittedState<Event, State> {
         return state != null;
     }
 
+    @Override
     public Sessions sessions() {
         return sessions;
     }
@@ -248,12 +258,12 @@ public final class CommittedState<Event, State> {
         return lineage;
     }
 
-    /** Returns the data that was skipped and is missing from the state. */
+    @Override
     public UnknownDataTracker skipped() {
         return reader.skipped;
     }
 
-    /** Returns the index of the last applied entry; 0 before the first. */
+    @Override
     public long index() {
         return index;
     }
@@ -400,32 +410,24 @@ public final class CommittedState<Event, State> {
         return earlierSchemas.with(schemas);
     }
 
-    /** Returns a copy of the schemas of the restored snapshot and of the applied events. */
+    @Override
     public Set<ClassSchema> storedSchemas() {
         Set<ClassSchema> all = new LinkedHashSet<>(restoredSchemas);
         new TreeMap<>(schemasByTerm()).values().forEach(ofTerm -> all.addAll(ofTerm.all()));
         return all;
     }
 
-    RemovedFields removedFields() {
+    @Override
+    public RemovedFields removedFields() {
         return removedFields;
     }
 
+    @Override
     public GroupClasses classes() {
         return classes;
     }
 
-    /** See {@link RemovedFields#update}. */
-    public boolean updateRemovedFields(Predicate<String> oldClasses) {
-        return removedFields.update(classes.with(storedSchemas()), oldClasses);
-    }
-
-    /** Returns whether the next snapshot would name a removed field for the first time. */
-    public boolean wouldNameRemovedFields() {
-        return removedFields.hasUnnamed(classes.with(storedSchemas()));
-    }
-
-    /** Returns the {@linkplain StateOrigin origin} of the state; 0 unless a migration was rolled back. */
+    @Override
     public long origin() {
         return origin;
     }
@@ -459,7 +461,7 @@ public final class CommittedState<Event, State> {
         return reader.decodedEvents();
     }
 
-    /** Returns the schemas of the events in the term of {@link #index()}. */
+    @Override
     public PerTermEventSchemas schemas() {
         return schemas;
     }
@@ -536,11 +538,12 @@ public final class CommittedState<Event, State> {
                 .map(new StateOrigin(codec, classes)::restore)
                 .orElse(StateOrigin.INITIAL);
         reader.versions.onRestoring(index);
-        for (Omission omission : RemovedFields.missingFrom(metadata)) {
+        for (MissingData missing : RemovedFields.missingFrom(metadata)) {
+            Omission omission = missing.stored();
             if (removedFields.isNeeded(omission)) {
                 reader.skipped.record(Extent.SNAPSHOT, omission, Optional.empty());
-            } else if (RemovedFields.hasNamed(omission) || codec.isDeclaredRemoved(omission)) {
-                removedFields.onRestored(omission);
+            } else if (missing.isRemovedField() || codec.isDeclaredRemoved(omission)) {
+                removedFields.onRestored(missing);
             } else {
                 // An unknown class means that whole events are missing.
                 reader.skip(omission.part().isEmpty() ? Extent.EVENTS : Extent.PARTS, omission);

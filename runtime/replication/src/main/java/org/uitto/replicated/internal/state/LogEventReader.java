@@ -19,12 +19,13 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
-import org.uitto.replicated.internal.codec.UnknownDataTracker;
-import org.uitto.replicated.internal.codec.UnknownDataTracker.Extent;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.release.UnknownDataTracker;
+import org.uitto.replicated.internal.release.UnknownDataTracker.Extent;
+import org.uitto.replicated.internal.release.VersionObserver;
 import org.uitto.replicated.internal.session.CommandEntry;
 
 /**

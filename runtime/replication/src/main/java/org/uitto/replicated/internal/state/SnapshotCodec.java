@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.io.FilterInputStream;
@@ -28,6 +29,7 @@ import org.uitto.replicated.internal.codec.StateCodec.WrittenBy;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.release.RemovedFields;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
@@ -36,7 +38,7 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
  * preceded by serializer id, manifest and length (4 bytes); the {@link EntryMetadata}. A state of 2 GiB or more has the
  * length -1, and its real length (8 bytes) follows the metadata, which needs protocol version 2. Not thread-safe.
  */
-final class SnapshotCodec {
+public final class SnapshotCodec {
     private static final int LENGTH_AT_THE_END = -1;
     private static final int HEADER_BUFFER_BYTES = 4 << 10;
 
@@ -106,6 +108,19 @@ final class SnapshotCodec {
     /** Adds {@code content}, unless it is empty. */
     static EntryMetadata with(EntryMetadata metadata, int tag, byte[] content) {
         return content.length == 0 ? metadata : metadata.with(tag, content);
+    }
+
+    /**
+     * See {@link RemovedFields#hashesIn}.
+     *
+     * @throws java.io.UncheckedIOException if the bytes cannot be fetched
+     */
+    public static List<Integer> removedFieldHashes(SnapshotBytes snapshot) {
+        try {
+            return RemovedFields.hashesIn(open(snapshot).metadata());
+        } catch (CodecException | KryoException e) {
+            return List.of(); // The snapshot of another kind of state machine. Corruption is found by its checksum.
+        }
     }
 
     private ClassVersions versions() {

@@ -27,6 +27,10 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
+import org.uitto.replicated.internal.release.GroupClasses;
+import org.uitto.replicated.internal.release.RemovedFields;
+import org.uitto.replicated.internal.release.SnapshotControl;
+import org.uitto.replicated.internal.release.StateOrigin;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
@@ -35,7 +39,7 @@ import org.uitto.store.internal.snapshot.SnapshotFolders;
  * Takes snapshots of a replica's committed state, automatically after a number of log bytes or on request. The state is
  * immutable, so it is serialized in the background while the replica continues (paper §7). Not thread-safe.
  */
-public final class Snapshotter {
+public final class Snapshotter implements SnapshotControl {
     /**
      * While data is skipped, the log may exceed its usual size by this multiple of
      * {@code uitto.snapshot.after-log-bytes}.
@@ -134,11 +138,13 @@ public final class Snapshotter {
         return probe.failure();
     }
 
+    @Override
     public boolean isInProgress() {
         return inProgress != null;
     }
 
     /** Returns the index of the latest snapshot, including one in progress. */
+    @Override
     public long latestIndex() {
         return isInProgress() ? Math.max(latestIndex, inProgressIndex) : latestIndex;
     }
@@ -166,6 +172,7 @@ public final class Snapshotter {
     }
 
     /** Sets whether the snapshot and the log of the previous release are kept for a rollback. A request still replaces them. */
+    @Override
     public void setPostponed(boolean keepsOldData) {
         boolean hasEnded = isPostponed && !keepsOldData;
         isPostponed = keepsOldData;
@@ -269,6 +276,7 @@ public final class Snapshotter {
     }
 
     /** Starts a snapshot as soon as one is possible. */
+    @Override
     public void takeSoon() {
         makeDue();
         if (applied.index() > latestIndex()) {

@@ -11,6 +11,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.release.StateOrigin;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.store.internal.snapshot.SnapshotManifest;

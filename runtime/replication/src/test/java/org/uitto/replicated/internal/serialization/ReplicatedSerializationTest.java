@@ -89,6 +89,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotReq
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ViewReport;
+import org.uitto.replicated.internal.protocol.StateOffer;
 import org.uitto.replicated.internal.protocol.StoredReply;
 import org.uitto.replicated.internal.protocol.TaggedStatus;
 import org.uitto.replicated.internal.protocol.VersionRequest;
@@ -381,9 +382,19 @@ class ReplicatedSerializationTest {
                         162,
                         "05" + here + "ac0261e263e4" + "020708" + "01"),
                 Arguments.of(
-                        new Comparison(new ReleaseReport(HERE, 7, 300, 5, true)),
+                        new Comparison(
+                                new ReleaseReport(HERE, 7, 300, new StateOffer(StateOffer.Kind.ORDINARY, 5), true)),
                         162,
                         "06" + here + "0700000000000000" + "ac02" + "05" + "01"),
+                Arguments.of(
+                        new Comparison(new ReleaseReport(
+                                HERE, 7, 300, new StateOffer(StateOffer.Kind.OF_SOLE_VOTER, 5), true)),
+                        162,
+                        "06" + here + "0700000000000000" + "ac02" + "fbffffffffffffffff" + "01"),
+                Arguments.of(
+                        new Comparison(new ReleaseReport(HERE, 7, 300, StateOffer.NONE, true)),
+                        162,
+                        "06" + here + "0700000000000000" + "ac02" + "ffffffffffffffff7f" + "01"),
                 Arguments.of(new Comparison(new SnapshotRequest(HERE, 300)), 162, "03" + here + "ac02"),
                 Arguments.of(
                         new Comparison(new SnapshotOffer(

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.machine;
+package org.uitto.replicated.internal.release;
 
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.state;
+package org.uitto.replicated.internal.release;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,14 +20,14 @@ public final class GroupClasses {
     static final int NO_ID = -2;
 
     /** A class of this release, and its Kryo id. */
-    record Used(int id, Class<?> type) {}
+    public record Used(int id, Class<?> type) {}
 
     private final KryoCodec kryo;
     private final ClassLoader loader;
     private final Set<String> seen = new HashSet<>();
     private final Set<String> names = new TreeSet<>();
 
-    GroupClasses(ActorSystem<?> system) {
+    public GroupClasses(ActorSystem<?> system) {
         this.kryo = KryoCodec.get(system);
         this.loader = system.dynamicAccess().classLoader();
     }
@@ -71,12 +71,12 @@ public final class GroupClasses {
     }
 
     /** Adds a class without an id that a snapshot or another group has recorded. */
-    synchronized void restore(String name) {
+    public synchronized void restore(String name) {
         names.add(name);
     }
 
     /** Returns the classes without ids. */
-    synchronized Set<String> names() {
+    public synchronized Set<String> names() {
         return new TreeSet<>(names);
     }
 
@@ -86,7 +86,7 @@ public final class GroupClasses {
     }
 
     /** Returns this release's classes for {@code schemas}, and those without ids. */
-    List<Used> with(Collection<ClassSchema> schemas) {
+    public List<Used> with(Collection<ClassSchema> schemas) {
         List<Used> all = new ArrayList<>();
         schemas.stream()
                 .map(ClassSchema::id)

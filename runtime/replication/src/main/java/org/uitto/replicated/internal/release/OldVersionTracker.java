@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.replica;
+package org.uitto.replicated.internal.release;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,11 +25,7 @@ import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.events.EventVersions;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.UnreadableValues;
-import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.state.CommittedState;
-import org.uitto.replicated.internal.state.Snapshotter;
-import org.uitto.replicated.internal.state.VersionObserver;
 
 /**
  * Finds the old versions of the application's classes in all places where a replica stores them, for its status. It also starts the snapshots
@@ -48,12 +44,11 @@ final class OldVersionTracker implements VersionObserver {
 
     private static final long MAX_BUDGET_PAUSE_MILLIS = 60_000;
 
+    private final ReleaseChecks<?> checks;
     private final ActorContext<ReplicaInput> context;
-    private final CommittedState<?, ?> applied;
-    private final Snapshotter snapshots;
+    private final AppliedState<?> applied;
+    private final SnapshotControl snapshots;
     private final EventVersions events;
-    private final RolloutTracker rollout;
-    private final GroupMemoryLimit memory;
     private final ClassVersions classes;
     private final CheckBudget.Account account;
 
@@ -85,20 +80,13 @@ final class OldVersionTracker implements VersionObserver {
     /** Whether no snapshot is started, because it would prevent the rollback of a release that cannot read all data. */
     private boolean keepsRemovedValues;
 
-    OldVersionTracker(
-            ActorContext<ReplicaInput> context,
-            CommittedState<?, ?> applied,
-            Snapshotter snapshots,
-            RolloutTracker rollout,
-            GroupMemoryLimit memory,
-            CheckBudget budget) {
-        this.account = budget.newAccount();
-        this.rollout = rollout;
-        this.memory = memory;
+    OldVersionTracker(ReleaseChecks<?> checks) {
+        this.checks = checks;
+        this.context = checks.setup.actor();
+        this.applied = checks.applied;
+        this.snapshots = checks.setup.snapshots();
+        this.account = checks.setup.budget().newAccount();
         this.classes = KryoCodec.get(context.getSystem()).versions();
-        this.context = context;
-        this.applied = applied;
-        this.snapshots = snapshots;
         this.events = new EventVersions(applied.codec());
     }
 
@@ -144,13 +132,14 @@ final class OldVersionTracker implements VersionObserver {
         boolean hasUnreadable = stored.unreadable().count() + unreadableCommands.count() > 0;
         searchRemovedFields(hasUnreadable);
         if (hasOldData || hasAppliedOtherEvents || applied.origin() != 0 || namesOtherRemovals || hasUnreadable) {
-            rollout.start();
+            checks.rollout.start();
         }
-        boolean mayConvert = rollout.isComplete() && !stored.isPostponed() && !keepsRemovedValues;
+        boolean mayConvert = checks.rollout.isComplete() && !stored.isPostponed() && !keepsRemovedValues;
         if (mayConvert) {
             startSnapshotIfDue(hasOldData, stored.isRewriting());
         }
-        snapshots.setPostponed(!mayConvert && (hasOldStates || hasAppliedOtherEvents) && !memory.isReached());
+        snapshots.setPostponed(
+                !mayConvert && (hasOldStates || hasAppliedOtherEvents) && !checks.host.isMemoryLimitReached());
     }
 
     /** A snapshot must name them when the rollout is complete. Otherwise a rollback would read their defaults from the log. */
@@ -159,7 +148,7 @@ final class OldVersionTracker implements VersionObserver {
         if (nameCount == 0 && !classes.hasRemovedFields()) {
             return;
         }
-        boolean isRolledOut = rollout.isComplete();
+        boolean isRolledOut = checks.rollout.isComplete();
         // Before version 6, a canary also counts its rollout as complete.
         boolean isOnAllMembers = isRolledOut && applied.codec().protocolVersion() >= ProtocolVersion.SIXTH;
         Set<String> ofEvents = Set.copyOf(events.classNames());
@@ -174,10 +163,12 @@ final class OldVersionTracker implements VersionObserver {
                 classes.size());
         if (!snapshots.isInProgress() && !inputs.equals(searched)) {
             searched = inputs;
+            List<GroupClasses.Used> used = applied.classes().with(applied.storedSchemas());
+            RemovedFields removed = applied.removedFields();
             namesOtherRemovals =
-                    applied.updateRemovedFields(name -> isOnAllMembers && (hasUnreadable || ofEvents.contains(name)));
-            keepsRemovedValues = hasUnreadable && applied.wouldNameRemovedFields();
-            skippedMigrations = !isRolledOut && classes.removals().isEnforced() && applied.wouldNameRemovedFields()
+                    removed.update(used, name -> isOnAllMembers && (hasUnreadable || ofEvents.contains(name)));
+            keepsRemovedValues = hasUnreadable && removed.hasUnnamed(used);
+            skippedMigrations = !isRolledOut && classes.removals().isEnforced() && removed.hasUnnamed(used)
                     ? applied.classes().skippedMigrations(applied.storedSchemas())
                     : List.of();
         }
@@ -235,7 +226,7 @@ final class OldVersionTracker implements VersionObserver {
                         && applied.index() >= applied.replayEnd()
                         && applied.index() > 0
                         && applied.skipped().isEmpty()
-                        && applied.failedEntities().count() == 0,
+                        && checks.failedEntityCount() == 0,
                 found);
     }
 

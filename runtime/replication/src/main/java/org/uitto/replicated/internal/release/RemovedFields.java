@@ -1,6 +1,5 @@
-package org.uitto.replicated.internal.state;
+package org.uitto.replicated.internal.release;
 
-import com.esotericsoftware.kryo.KryoException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,24 +14,16 @@ import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.log.store.SnapshotBytes;
-import org.uitto.replicated.internal.codec.UnknownDataTracker;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.state.GroupClasses.Used;
+import org.uitto.replicated.internal.release.GroupClasses.Used;
+import org.uitto.replicated.internal.release.MissingData.Cause;
 
 /**
  * Names the removed fields in each snapshot. They are stored like skipped data, so a release that still has such a field never reads its
  * default from the snapshot. It copies the state of a peer, or serves nothing. Thread-safe.
  */
 public final class RemovedFields {
-    private static final String CAUSE = " (declared with @Removed)";
-    private static final String JACKSON_CAUSE = " (a removed Jackson property)";
-
-    /** Ends the omission that makes earlier releases of Uitto refuse a snapshot. They print it in their error. */
-    private static final String DOWNGRADE_REMEDY = " (removed while Uitto 0.6 ran; if no peer has that data,"
-            + " start 0.6 again instead of the steps below, and see its docs/operate/upgrade.md)";
-
     private final ValueCodec codec;
     private final GroupClasses classes;
 
@@ -56,34 +47,21 @@ public final class RemovedFields {
         }
     }
 
-    RemovedFields(ValueCodec codec, GroupClasses classes) {
+    public RemovedFields(ValueCodec codec, GroupClasses classes) {
         this.codec = codec;
         this.classes = classes;
     }
 
-    /** Returns whether {@code omission} is a removed field, and not one that its writer did not know. */
-    public static boolean hasNamed(Omission omission) {
-        return omission.text().endsWith(CAUSE) || omission.text().endsWith(JACKSON_CAUSE);
-    }
-
-    /**
-     * Returns a hash of each removed field that a snapshot names. Backups store these hashes, so they must not change.
-     *
-     * @throws java.io.UncheckedIOException if the bytes cannot be fetched
-     */
-    public static List<Integer> hashesIn(SnapshotBytes snapshot) {
-        try {
-            return missingFrom(SnapshotCodec.open(snapshot).metadata()).stream()
-                    .filter(RemovedFields::hasNamed)
-                    .map(field -> (field.classId() + ":" + field.part()).hashCode())
-                    .toList();
-        } catch (CodecException | KryoException e) {
-            return List.of(); // The snapshot of another kind of state machine. Corruption is found by its checksum.
-        }
+    /** Returns a hash of each removed field that a snapshot names. Backups store these hashes, so they must not change. */
+    public static List<Integer> hashesIn(EntryMetadata snapshot) throws CodecException {
+        return missingFrom(snapshot).stream()
+                .filter(MissingData::isRemovedField)
+                .map(field -> (field.subject().classId() + ":" + field.subject().part()).hashCode())
+                .toList();
     }
 
     /** Returns whether this release has the field or class that a snapshot lacks. */
-    boolean isNeeded(Omission omission) {
+    public boolean isNeeded(Omission omission) {
         return omission.classId() != GroupClasses.NO_ID
                 ? codec.canRepresent(omission)
                 : classes.find(omission.classId(), Field.of(omission).className()).stream()
@@ -92,9 +70,9 @@ public final class RemovedFields {
     }
 
     /** Records that a restored snapshot lacks a field that its release, or this one, declares as removed. */
-    void onRestored(Omission omission) {
-        Field field = Field.of(omission);
-        (hasNamed(omission) ? named : givenUp).add(field);
+    public void onRestored(MissingData missing) {
+        Field field = Field.of(missing.subject());
+        (missing.isRemovedField() ? named : givenUp).add(field);
         if (field.classId == GroupClasses.NO_ID) {
             classes.restore(field.className());
         }
@@ -122,17 +100,18 @@ public final class RemovedFields {
     }
 
     /** Returns the skipped data and the removed fields that the metadata of a snapshot lists. */
-    static List<Omission> missingFrom(EntryMetadata metadata) throws CodecException {
-        List<Omission> all = new ArrayList<>();
+    public static List<MissingData> missingFrom(EntryMetadata metadata) throws CodecException {
+        List<MissingData> all = new ArrayList<>();
         for (int tag : List.of(EntryMetadata.OMISSIONS, EntryMetadata.REMOVED_FIELDS)) {
-            all.addAll(UnknownDataTracker.omissions(metadata.get(tag).orElse(new byte[0])));
+            UnknownDataTracker.omissions(metadata.get(tag).orElse(new byte[0]))
+                    .forEach(stored -> all.add(MissingData.ofStored(stored)));
         }
-        all.removeIf(omission -> omission.text().endsWith(DOWNGRADE_REMEDY));
+        all.removeIf(each -> each.cause() == Cause.DOWNGRADE_GUARD);
         return all;
     }
 
     /** Lists the {@code skipped} data and the removed fields in the metadata of a snapshot whose state was computed with the {@code used} classes. */
-    EntryMetadata addTo(EntryMetadata metadata, List<Omission> skipped, List<Used> used) {
+    public EntryMetadata addTo(EntryMetadata metadata, List<Omission> skipped, List<Used> used) {
         List<Omission> fields = removedFrom(used).toList();
         List<Omission> omissions = new ArrayList<>(skipped);
         List<Omission> others = new ArrayList<>();
@@ -141,13 +120,15 @@ public final class RemovedFields {
         // Earlier releases cannot look these up in their classes, so they must refuse the snapshot with any classes.
         others.stream()
                 .filter(field -> !isOfKryo(field))
-                .forEach(field -> omissions.add(Omission.ofAnything(field.text() + DOWNGRADE_REMEDY)));
+                .forEach(field -> omissions.add(
+                        new MissingData(Omission.ofAnything(field.text()), Cause.DOWNGRADE_GUARD).stored()));
         named.clear();
         fields.forEach(omission -> named.add(Field.of(omission)));
-        return SnapshotCodec.with(
-                SnapshotCodec.with(metadata, EntryMetadata.OMISSIONS, UnknownDataTracker.toBytes(omissions)),
-                EntryMetadata.REMOVED_FIELDS,
-                UnknownDataTracker.toBytes(others));
+        return with(with(metadata, EntryMetadata.OMISSIONS, omissions), EntryMetadata.REMOVED_FIELDS, others);
+    }
+
+    private static EntryMetadata with(EntryMetadata metadata, int tag, List<Omission> omissions) {
+        return omissions.isEmpty() ? metadata : metadata.with(tag, UnknownDataTracker.toBytes(omissions));
     }
 
     /** Release 0.5 recognizes the removed fields of Kryo's classes. It takes the others for skipped data, as earlier releases do with all. */
@@ -172,21 +153,23 @@ public final class RemovedFields {
     private Stream<Omission> removedFrom(List<Used> used) {
         return used.stream()
                 .flatMap(each -> Stream.concat(declaredBy(each), droppedByJackson(each)))
+                .map(MissingData::stored)
                 .filter(omission -> !givenUp.contains(Field.of(omission))
                         && !isNeeded(omission)
                         && !mustBeRestorable(Field.of(omission)));
     }
 
-    private Stream<Omission> droppedByJackson(Used used) {
+    private Stream<MissingData> droppedByJackson(Used used) {
         return KryoCodec.get(codec.system()).bindings().droppedProperties(used.type()).stream()
-                .map(each -> new Omission(each.classId(), each.part(), each.text() + JACKSON_CAUSE));
+                .map(each -> new MissingData(each, Cause.DROPPED_BY_JACKSON));
     }
 
-    private static Stream<Omission> declaredBy(Used used) {
+    private static Stream<MissingData> declaredBy(Used used) {
         String className = used.type().getName();
         String prefix = used.id() == GroupClasses.NO_ID ? className + "." : "";
         return Stream.ofNullable(used.type().getAnnotation(Removed.class))
                 .flatMap(removed -> Stream.of(removed.value()))
-                .map(field -> new Omission(used.id(), prefix + field, field + " of " + className + CAUSE));
+                .map(field -> new MissingData(
+                        new Omission(used.id(), prefix + field, field + " of " + className), Cause.DECLARED));
     }
 }

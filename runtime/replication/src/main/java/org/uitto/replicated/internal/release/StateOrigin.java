@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.state;
+package org.uitto.replicated.internal.release;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -14,7 +14,7 @@ import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
-import org.uitto.replicated.internal.state.GroupClasses.Used;
+import org.uitto.replicated.internal.release.GroupClasses.Used;
 
 /**
  * Encodes the <em>origin</em> of a state: a number that rises when a snapshot is restored without a migration that its writer had. The state
@@ -23,9 +23,9 @@ import org.uitto.replicated.internal.state.GroupClasses.Used;
  * <p>Layout: the origin, and the origin after a rollback (8 bytes each); then for each class with a migration its id, its name and its {@link
  * Migration}. Thread-safe.
  */
-record StateOrigin(ValueCodec codec, GroupClasses classes) {
+public record StateOrigin(ValueCodec codec, GroupClasses classes) {
     /** The origin of a state that no rollback has affected. */
-    static final long INITIAL = 0;
+    public static final long INITIAL = 0;
 
     private static final int NODE_BITS = 16;
 
@@ -68,7 +68,7 @@ record StateOrigin(ValueCodec codec, GroupClasses classes) {
     }
 
     /** Returns the metadata of the snapshot that {@code node} takes at {@code index}; no bytes if there is nothing to record. */
-    byte[] toBytes(long origin, NodeId node, long index, List<Used> used) {
+    public byte[] toBytes(long origin, NodeId node, long index, List<Used> used) {
         List<Used> migrating =
                 used.stream().filter(each -> migrationOf(each.type()).exists()).toList();
         if (origin == INITIAL && (migrating.isEmpty() || codec.protocolVersion() < ProtocolVersion.SIXTH)) {
@@ -88,7 +88,7 @@ record StateOrigin(ValueCodec codec, GroupClasses classes) {
     }
 
     /** Returns the origin of the state that this release restores from a snapshot with this metadata. */
-    long restore(byte[] metadata) {
+    public long restore(byte[] metadata) {
         Input input = new Input(metadata);
         long origin = input.readLong();
         long afterRollback = input.readLong();

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.codec;
+package org.uitto.replicated.internal.release;
 
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.replica;
+package org.uitto.replicated.internal.release;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -16,14 +16,11 @@ import org.uitto.kryo.SerializerBindings;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
-import org.uitto.replicated.internal.machine.ReleaseId;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
+import org.uitto.replicated.internal.protocol.StateOffer;
 import org.uitto.role.GroupStatus;
-import org.uitto.role.internal.RaftInput;
 
 /**
  * Finds out whether all members of the group run this node's release of the application; see {@code docs/internals/mechanisms/releases.md}.
@@ -34,7 +31,7 @@ final class RolloutTracker {
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(2);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
-    private final ReplicaContext<?, ?, ?> replica;
+    private final ReleaseChecks<?> checks;
 
     /** The members that have not named this release since they were last asked. All are asked again, because one may have been rolled back. */
     private final Set<NodeId> awaited = new TreeSet<>();
@@ -47,7 +44,7 @@ final class RolloutTracker {
     private boolean hasLogged;
     private boolean isScheduled;
 
-    /** Whether this node leads as the only voter. It cannot install a state, so it reports a negative origin, and its learners copy its state. */
+    /** Whether this node leads as the only voter. */
     private boolean isSoleVoter;
 
     private boolean hasRequestedState;
@@ -55,8 +52,8 @@ final class RolloutTracker {
     /** The voters to which this node may transfer its leadership in this round. */
     private Set<NodeId> successors = Set.of();
 
-    RolloutTracker(ReplicaContext<?, ?, ?> replica) {
-        this.replica = replica;
+    RolloutTracker(ReleaseChecks<?> checks) {
+        this.checks = checks;
     }
 
     /** Returns whether all members have run this release at some time since the replica started. */
@@ -75,7 +72,7 @@ final class RolloutTracker {
 
     /** A lower origin may appear at any time, with a member that joins or restarts. */
     private boolean isAsking() {
-        return isStarted && (!isComplete || replica.applied.origin() != 0);
+        return isStarted && (!isComplete || checks.applied.origin() != 0);
     }
 
     private void repeat() {
@@ -83,7 +80,9 @@ final class RolloutTracker {
         if (isScheduled) {
             interval = hasRequestedState ? COPY_INTERVAL : interval;
             startRound();
-            replica.actor.scheduleOnce(interval, replica.actor.getSelf(), new ReplicaInput.RunTask(this::repeat));
+            checks.setup
+                    .actor()
+                    .scheduleOnce(interval, checks.setup.actor().getSelf(), new ReplicaInput.RunTask(this::repeat));
             interval = Collections.min(List.of(interval.multipliedBy(2), MAX_INTERVAL));
         }
     }
@@ -92,7 +91,7 @@ final class RolloutTracker {
     void startRound() {
         if (isAsking()) {
             isRoundDue = true;
-            replica.requestRaftStatus();
+            checks.host.requestRaftStatus();
         }
     }
 
@@ -109,7 +108,7 @@ final class RolloutTracker {
         awaited.clear();
         isSoleVoter = successors.size() == 1;
         hasRequestedState = false;
-        if (Math.max(members.version(), replica.setup.version().get()) >= ProtocolVersion.SIXTH) {
+        if (Math.max(members.version(), checks.setup.version().get()) >= ProtocolVersion.SIXTH) {
             awaited.addAll(members.peersOf(status.node()));
         }
         if (awaited.isEmpty() && !isComplete) {
@@ -119,18 +118,16 @@ final class RolloutTracker {
     }
 
     void requestReport(NodeId peer) {
-        replica.setup.contactOf().apply(peer).ifPresent(contact -> withRelease(own -> send(contact, own, true)));
+        checks.host.contactOf(peer).ifPresent(contact -> withRelease(own -> send(contact, own, true)));
     }
 
     void onReport(ReleaseReport report) {
         withRelease(own -> {
-            replica.handover.onReport(report.from().node(), report.unreadableCount(), report.release() != own);
+            checks.handover.onReport(report.from().node(), report.unreadableCount(), report.release() != own);
             if (report.wantsReply()) {
                 send(report.from().contact(), own, false);
             }
-            if (report.release() == own
-                    && report.origin() < replica.applied.origin()
-                    && -report.origin() != replica.applied.origin()) {
+            if (report.release() == own && report.state().replaces(checks.applied.origin())) {
                 onLowerOrigin(report);
             }
             if (!isStarted || isComplete) {
@@ -145,75 +142,73 @@ final class RolloutTracker {
 
     /** Both states have all acknowledged values, so the replica serves until it has the copy. A leader cannot install one. */
     private void onLowerOrigin(ReleaseReport report) {
-        if ((hasRequestedState && report.origin() >= 0) || isSoleVoter || !hasUsableState()) {
+        if ((hasRequestedState && report.state().kind() != StateOffer.Kind.OF_SOLE_VOTER)
+                || isSoleVoter
+                || !hasUsableState()) {
             return;
         }
         hasRequestedState = true;
         if (successors.size() > 1) {
-            replica.raft.tell(new RaftInput.TransferLeadership(
-                    Optional.of(report.from().node()).filter(successors::contains)));
+            checks.host.transferLeadership(Optional.of(report.from().node()).filter(successors::contains));
         }
-        replica.exchange.request(
-                report.from().contact(), Math.min(replica.applied.index(), replica.snapshots.latestIndex() + 1));
+        checks.host.copyState(
+                report.from().contact(),
+                Math.min(checks.applied.index(), checks.setup.snapshots().latestIndex() + 1));
     }
 
     private boolean hasUsableState() {
-        return replica.applied.index() > 0
-                && replica.failure == null
-                && !replica.notices.isOpening()
-                && replica.repair.error().isEmpty()
-                && replica.applied.skipped().isEmpty();
+        return checks.applied.index() > 0
+                && !checks.host.isHalted()
+                && !checks.host.isOpening()
+                && !checks.host.hasStateError()
+                && checks.applied.skipped().isEmpty();
     }
 
     private void onOtherRelease(NodeId peer, long unreadableCount) {
         awaited.add(peer);
         if (!hasLogged) {
             hasLogged = true;
-            replica.actor
+            checks.setup
+                    .actor()
                     .getLog()
                     .info(
                             "Node {} runs another release of the application, so node {} keeps the stored data of {} unchanged for a rollback."
                                     + " If the class paths of your nodes always differ, set uitto.release; see docs/reference/releases.md.",
                             peer,
-                            replica.setup.self(),
-                            replica.setup.consistencyCheck().group().value());
+                            checks.setup.self().node(),
+                            checks.setup.group().value());
         }
         if (successors.contains(peer)
-                && unreadableCount < replica.release.unserved().count()) {
+                && unreadableCount < checks.compatibility.unserved().count()) {
             successors = Set.of();
-            replica.raft.tell(new RaftInput.TransferLeadership(Optional.of(peer)));
+            checks.host.transferLeadership(Optional.of(peer));
         }
     }
 
     private void complete() {
         isComplete = true;
-
-        replica.execute(() -> replica.applied.store().ifPresent(StateStore::onRolledOut));
+        checks.execute(() -> Optional.ofNullable(checks.machine.store()).ifPresent(StateStore::onRolledOut));
     }
 
     private void send(String contact, long own, boolean wantsReply) {
-        ConsistencyCheckSetup peers = replica.setup.consistencyCheck();
-        long unreadableCount =
-                replica.release.isConclusive() ? replica.release.unserved().count() : Long.MAX_VALUE;
-        peers.network()
-                .accept(
-                        contact,
-                        new ReplicaInput.Comparison(new ReleaseReport(
-                                new Participant(replica.setup.self(), peers.contact()),
-                                own,
-                                unreadableCount,
-                                hasUsableState() ? (isSoleVoter ? -1 : 1) * replica.applied.origin() : Long.MAX_VALUE,
-                                wantsReply)));
+        long unreadableCount = checks.compatibility.isConclusive()
+                ? checks.compatibility.unserved().count()
+                : Long.MAX_VALUE;
+        StateOffer state = hasUsableState()
+                ? new StateOffer(
+                        isSoleVoter ? StateOffer.Kind.OF_SOLE_VOTER : StateOffer.Kind.ORDINARY, checks.applied.origin())
+                : StateOffer.NONE;
+        checks.host.send(contact, new ReleaseReport(checks.setup.self(), own, unreadableCount, state, wantsReply));
     }
 
     /** Runs {@code task} later, on the replica's thread. The first use in a process reads the class path. */
     private void withRelease(LongConsumer task) {
         if (release == null) {
-            ActorSystem<?> system = replica.actor.getSystem();
+            ActorSystem<?> system = checks.setup.actor().getSystem();
             release = CompletableFuture.supplyAsync(
                     () -> releaseOf(system), system.dispatchers().lookup(DispatcherSelector.blocking()));
         }
-        var unused = release.thenAccept(own -> replica.execute(() -> task.accept(own)));
+        var unused = release.thenAccept(own -> checks.execute(() -> task.accept(own)));
     }
 
     private static long releaseOf(ActorSystem<?> system) {

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.replica;
+package org.uitto.replicated.internal.release;
 
 import java.util.Collections;
 import java.util.HashSet;
@@ -20,7 +20,6 @@ import org.uitto.replicated.internal.idempotency.StoredReplies;
 import org.uitto.replicated.internal.machine.StoredValues;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.messaging.MessageTable;
-import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.Rows;
 
@@ -41,7 +40,7 @@ final class StoredValueCheck {
     /** The stashed commands and messages that this node cannot read. */
     UnreadableValues unreadable = UnreadableValues.NONE;
 
-    private final CommittedState<?, ?> applied;
+    private final AppliedState<?> applied;
     private final ValueCodec codec;
     private final KryoCodec kryo;
     private final Iterator<StoredValue> stash;
@@ -52,7 +51,7 @@ final class StoredValueCheck {
     private @Nullable CompletableFuture<StoredReplies.Page> keyPage;
     private long valueCount;
 
-    StoredValueCheck(CommittedState<?, ?> applied, ValueCodec codec) {
+    StoredValueCheck(AppliedState<?> applied, ValueCodec codec) {
         this.applied = applied;
         this.codec = codec;
         this.kryo = KryoCodec.get(codec.system());

@@ -1,6 +1,6 @@
-package org.uitto.replicated.internal.state;
+package org.uitto.replicated.internal.release;
 
-/** Learns which classes a {@link CommittedState} has read from another of their versions. */
+/** Learns which classes an {@link AppliedState} has read from another of their versions. */
 public interface VersionObserver {
 
     /** Precedes the states of a snapshot at {@code index}. */

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.replica;
+package org.uitto.replicated.internal.release;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,23 +12,23 @@ import org.uitto.replicated.internal.machine.UnreadableValues;
  * Lists what this node's release of the application cannot read of a replica's data. Only a value that has failed counts, because a schema
  * stays stored after its last value is gone. The schemas then show all incompatibilities at once. Not thread-safe.
  */
-final class ReleaseCheck {
-    private final ReplicaContext<?, ?, ?> replica;
+final class CompatibilityCheck {
+    private final ReleaseChecks<?> checks;
     private boolean hasLogged;
     private boolean knowsProtocolVersion;
     private UnreadableValues causeOfHalt = UnreadableValues.NONE;
 
-    ReleaseCheck(ReplicaContext<?, ?, ?> replica) {
-        this.replica = replica;
+    CompatibilityCheck(ReleaseChecks<?> checks) {
+        this.checks = checks;
     }
 
     /** Selects the rules for removed fields by the group's protocol version. Must precede the reading of its data. */
     void beforeNotice() {
         if (!knowsProtocolVersion) {
             FieldRemovals removals =
-                    KryoCodec.get(replica.actor.getSystem()).versions().removals();
-            knowsProtocolVersion = replica.setup.version().isKnown();
-            if (replica.setup.version().isAtLeast(ProtocolVersion.SIXTH)) {
+                    KryoCodec.get(checks.setup.actor().getSystem()).versions().removals();
+            knowsProtocolVersion = checks.setup.version().isKnown();
+            if (checks.setup.version().isAtLeast(ProtocolVersion.SIXTH)) {
                 removals.onUpgradedGroup();
             } else if (knowsProtocolVersion) {
                 removals.onOlderGroup();
@@ -42,10 +42,10 @@ final class ReleaseCheck {
     }
 
     UnreadableValues unreadable() {
-        return replica.applied
+        return checks.applied
                 .storeVersions()
                 .unreadable()
-                .plus(replica.versions.unreadableCommands())
+                .plus(checks.versions.unreadableCommands())
                 .plus(causeOfHalt);
     }
 
@@ -55,52 +55,50 @@ final class ReleaseCheck {
     }
 
     private UnreadableValues restrictions() {
-        List<String> migrations = replica.versions.skippedMigrations();
+        List<String> migrations = checks.versions.skippedMigrations();
         UnreadableValues all =
-                replica.applied.constraints().unenforceable().plus(new UnreadableValues(migrations.size(), migrations));
-        return replica.definition.logsStates() && skipsData() && !servesNothing()
+                checks.constraints().unenforceable().plus(new UnreadableValues(migrations.size(), migrations));
+        return checks.definition.logsStates() && skipsData() && !servesNothing()
                 ? all.plus("The release lacks "
-                        + (replica.applied.skipped().isEmpty() ? "a stored field" : replica.applied.skipped())
+                        + (checks.applied.skipped().isEmpty() ? "a stored field" : checks.applied.skipped())
                         + ", so it rejects updates. Restore the field, or give up its values with @Removed.")
                 : all;
     }
 
     private boolean skipsData() {
-        return replica.applied.storeVersions().hasUnknownData()
-                || !replica.applied.skipped().isEmpty();
+        return checks.applied.storeVersions().hasUnknownData()
+                || !checks.applied.skipped().isEmpty();
     }
 
     private boolean isChecking() {
-        return replica.applied.storeVersions().isChecking() || replica.versions.isCheckingCommands();
+        return checks.applied.storeVersions().isChecking() || checks.versions.isCheckingCommands();
     }
 
     private boolean servesNothing() {
-        return replica.failure != null || replica.applied.skipped().isBehind();
+        return checks.host.isHalted() || checks.applied.skipped().isBehind();
     }
 
     /** Returns whether the replica serves all but the {@link #unreadable} values. */
     boolean isConclusive() {
-        return !replica.applied.isReplaying()
-                && !isChecking()
-                && !servesNothing()
-                && replica.repair.error().isEmpty();
+        return !checks.applied.isReplaying() && !isChecking() && !servesNothing() && !checks.host.hasStateError();
     }
 
     /** Logs the incompatibilities once, when the replica has replayed its log or has halted. */
     void logIfIncompatible() {
         if (!hasLogged
-                && (replica.failure != null || !replica.applied.isReplaying())
+                && (checks.host.isHalted() || !checks.applied.isReplaying())
                 && (servesNothing() || unreadable().count() > 0)) {
             hasLogged = true;
-            replica.handover.startRound();
+            checks.handover.startRound();
             List<String> all = incompatibilities();
             if (!all.isEmpty()) {
-                replica.actor
+                checks.setup
+                        .actor()
                         .getLog()
                         .error(
                                 "The release on node {} is incompatible with the data of {}, which is kept. Roll it back, or correct it; see docs/operate/releases.md:\n- {}",
-                                replica.setup.self(),
-                                replica.setup.consistencyCheck().group().value(),
+                                checks.setup.self().node(),
+                                checks.setup.group().value(),
                                 String.join("\n- ", all));
             }
         }
@@ -112,7 +110,9 @@ final class ReleaseCheck {
             return List.of();
         }
         List<String> ofSchemas =
-                KryoCodec.get(replica.actor.getSystem()).incompatibilities(replica.applied.storedSchemas()).stream()
+                KryoCodec.get(checks.setup.actor().getSystem())
+                        .incompatibilities(checks.applied.storedSchemas())
+                        .stream()
                         .filter(each -> each.kind().refusesAll())
                         .map(each -> each.text())
                         .toList();
@@ -126,7 +126,7 @@ final class ReleaseCheck {
 
     ReleaseStatus status() {
         return new ReleaseStatus(
-                isChecking() || replica.applied.constraints().isChecking(),
+                isChecking() || checks.constraints().isChecking(),
                 unserved().count(),
                 skipsData(),
                 Stream.concat(incompatibilities().stream(), restrictions().errors().stream())

@@ -1,15 +1,11 @@
-package org.uitto.replicated.internal.replica;
+package org.uitto.replicated.internal.release;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.RetryOutdatedTransfer;
-import org.uitto.replicated.internal.state.CommittedState;
-import org.uitto.role.internal.RaftInput;
-import org.uitto.role.internal.RaftInput.TransferLeadership;
 
 /**
  * Transfers leadership away from a node that has skipped events of a newer application version, because its replies
@@ -20,16 +16,16 @@ final class OldVersionLeaderStepDown {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
 
     private final NodeId self;
-    private final CommittedState<?, ?> applied;
-    private final ActorRef<RaftInput> raft;
+    private final AppliedState<?> applied;
+    private final ReleaseHost host;
     private final ActorContext<ReplicaInput> context;
     private boolean targetsWriter = true;
 
     OldVersionLeaderStepDown(
-            NodeId self, CommittedState<?, ?> applied, ActorRef<RaftInput> raft, ActorContext<ReplicaInput> context) {
+            NodeId self, AppliedState<?> applied, ReleaseHost host, ActorContext<ReplicaInput> context) {
         this.self = self;
         this.applied = applied;
-        this.raft = raft;
+        this.host = host;
         this.context = context;
     }
 
@@ -43,7 +39,7 @@ final class OldVersionLeaderStepDown {
         }
         Optional<NodeId> writer = applied.skipped().upToDateNode().filter(node -> targetsWriter && !node.equals(self));
         targetsWriter = !targetsWriter;
-        raft.tell(new TransferLeadership(writer));
+        host.transferLeadership(writer);
         context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), new RetryOutdatedTransfer(term));
     }
 
@@ -52,7 +48,7 @@ final class OldVersionLeaderStepDown {
         applied.skipped()
                 .takeUpToDateNode()
                 .filter(node -> !node.equals(self))
-                .ifPresent(node -> raft.tell(new TransferLeadership(Optional.of(node))));
+                .ifPresent(node -> host.transferLeadership(Optional.of(node)));
     }
 
     /** Returns the error to report to the operator, if any. */

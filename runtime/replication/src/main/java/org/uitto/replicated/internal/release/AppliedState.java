@@ -1,0 +1,50 @@
+package org.uitto.replicated.internal.release;
+
+import java.util.Set;
+import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.replicated.internal.codec.PerTermEventSchemas;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.session.Sessions;
+
+/** The committed state of one state machine and what is known about its data, as the {@link ReleaseChecks} read them. */
+public interface AppliedState<State> {
+    State state();
+
+    Sessions sessions();
+
+    ValueCodec codec();
+
+    /** Returns the index of the last applied entry; 0 before the first. */
+    long index();
+
+    /** Returns the last index of the log at startup. */
+    long replayEnd();
+
+    /** Returns whether the entries that the log had at startup are still being applied. */
+    boolean isReplaying();
+
+    /** Returns whether the state was released, because it does not fit into memory or its store has failed. */
+    boolean isDiscarded();
+
+    /** Returns the data that was skipped and is missing from the state. */
+    UnknownDataTracker skipped();
+
+    /** Returns the {@linkplain StateOrigin origin} of the state; 0 unless a migration was rolled back. */
+    long origin();
+
+    /** Returns what the store knows of other versions, and records the data that it has skipped since the last call. */
+    StateStore.Versions storeVersions();
+
+    /** Returns the schemas of the events in the term of {@link #index()}. */
+    PerTermEventSchemas schemas();
+
+    /** Returns a copy of the schemas of the restored snapshot and of the applied events. */
+    Set<ClassSchema> storedSchemas();
+
+    GroupClasses classes();
+
+    RemovedFields removedFields();
+
+    void observeVersions(VersionObserver observer);
+}

@@ -216,7 +216,7 @@ class RecordsTest {
     @Test
     void aRepeatGetsTheFirstResultWhateverHasHappenedSince() {
         users.create("carl", new User("carl", "", 0));
-        BlockingRecords<User> once = users.withIdempotencyKey("request-17", "add 5 to carl");
+        BlockingRecords<User> once = users.withIdempotencyKey("request-17");
         once.update("carl", user -> user.plus(5));
         once.update("carl", user -> user.plus(5));
         assertEquals(5, pointsOf("carl"));
@@ -228,6 +228,18 @@ class RecordsTest {
         assertEquals(5, once.update("carl", user -> user.plus(5)).orElseThrow().points());
         assertThrows(IdempotencyKeyReused.class, () -> once.update("carl", user -> user.plus(6)));
         assertThrows(IdempotencyKeyReused.class, () -> once.delete("carl"));
+    }
+
+    @Test
+    void aRepeatWithAFingerprintTakesEffectOnce() {
+        users.create("carl", new User("carl", "", 0));
+
+        BlockingRecords<User> once = users.withIdempotencyKey("request-18", "add 5 to carl");
+        once.update("carl", user -> user.plus(5));
+        once.update("carl", user -> user.plus(5));
+
+        assertEquals(5, pointsOf("carl"));
+        users.delete("carl");
     }
 
     @Test

@@ -86,10 +86,15 @@ class ReleasedApiTest {
     }
 
     @Test
+    void keepsTheApiOfTheSixthRelease() throws IOException {
+        assertCompatible(compare(ReleasedJar.pathOfSixth(), THIS_VERSION).incompatibilities());
+    }
+
+    @Test
     void addsNoPublicInternalApiTypeOutsideInternalPackages() throws IOException {
         assertEquals(
                 Set.of(),
-                compare(ReleasedJar.pathOfFifth(), THIS_VERSION).newInternalApiTypes(),
+                compare(ReleasedJar.path(ReleasedJar.LAST), THIS_VERSION).newInternalApiTypes(),
                 "After a release these could never be removed: move them to an internal package");
     }
 }

@@ -26,6 +26,8 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
@@ -35,7 +37,7 @@ import org.uitto.tools.commandline.ActorSystems;
 /**
  * The data of three nodes of release 0.1 (commit f7334c7) opens completely with their original settings: a snapshot of
  * a counter and one of a keyed store, each followed by log entries. The nodes run at different addresses from those
- * that wrote the data.
+ * that wrote the data. The later releases write such data during the test.
  */
 @Timeout(300)
 class ReleasedDataTest {
@@ -61,6 +63,37 @@ class ReleasedDataTest {
             checkValues(cluster);
             cluster.nodes().forEach(cluster::stopAndWait);
             verifyJournals(cluster);
+        }
+    }
+
+    static IntStream laterReleases() {
+        return IntStream.rangeClosed(2, ReleasedJar.LAST);
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @MethodSource("laterReleases")
+    void opensDataStoredByALaterRelease(int release) throws Exception {
+        LocalCluster.Options oneNode = new LocalCluster.Options(
+                        "uitto.snapshot { after-log-bytes = 8 KiB, retained-log-bytes = 1 KiB }",
+                        LocalCluster.Options.QUICK_START)
+                .at(() -> List.of("a"));
+        try (LocalCluster cluster = LocalCluster.create(List.of(SampleActor.COUNTER, SampleActor.KV), oneNode)) {
+            cluster.runFrom("a", ReleasedJar.path(release));
+            cluster.startAll();
+            assertEquals("7\n", out(cluster, 0, "counter", "add", "7"));
+            putValues(cluster);
+            waitAtMost(Duration.ofMinutes(2))
+                    .timeoutMessage(cluster::lastOutput)
+                    .until(() -> run(cluster, "status", "--json").out().matches("(?s).*\"snapshot_index\":[1-9].*"));
+            cluster.stopAndWait("a");
+            verifyJournals(cluster);
+
+            cluster.runFrom("a", LocalCluster.OWN_CLASS_PATH);
+            cluster.startAll();
+
+            assertEquals("8\n", out(cluster, 0, "counter", "add", "1"));
+            checkValues(cluster);
         }
     }
 
@@ -156,6 +189,24 @@ class ReleasedDataTest {
 
     private static Stream<String> numbers(String name, int count) {
         return IntStream.rangeClosed(1, count).mapToObj(number -> "%s-%03d".formatted(name, number));
+    }
+
+    private static void putValues(LocalCluster cluster) throws Exception {
+        ActorSystem<Void> client = LongTimeoutClient.of(cluster);
+        try {
+            ActorRef<KeyedStore.Command> store = Raft.get(client).ref(KeyedStore.Command.class, KeyedStore.NAME);
+            for (String key : expectedKeys()) {
+                AskPattern.<KeyedStore.Command, Object>ask(
+                                store,
+                                replyTo -> new KeyedStore.Put(key, expectedValue(key), replyTo.narrow()),
+                                Duration.ofMinutes(1),
+                                client.scheduler())
+                        .toCompletableFuture()
+                        .get(1, TimeUnit.MINUTES);
+            }
+        } finally {
+            ActorSystems.stop(client);
+        }
     }
 
     /** Checks every value, not only those that a command has printed. */

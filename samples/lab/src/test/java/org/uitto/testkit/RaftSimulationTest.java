@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.simulate.raft.RaftRun;
 
@@ -25,7 +26,9 @@ import org.uitto.laboratory.simulate.raft.RaftRun;
 class RaftSimulationTest {
     private static final long SEEDS = 2000;
 
-    private static final long FIRST_SEEDS = Seeds.count(5, 100);
+    private static final long FIRST_SEEDS = Seeds.count(5, Seeds.FIXED);
+
+    private static final long NEW_SEEDS = 80;
 
     /** The number of seeds that are replayed from their recorded plan. */
     private static final long REPEATED_SEEDS = Long.getLong("uitto.simulation.repeated-seeds", Seeds.count(1, 8));
@@ -44,10 +47,23 @@ class RaftSimulationTest {
         assertEquals(FIRST_SEEDS, search(1, FIRST_SEEDS).seedCount());
     }
 
+    @Tag("thorough")
+    @Test
+    void invariantsHoldUnderTheSeedsOfTheCommit() throws Exception {
+        assertEquals(NEW_SEEDS, search(Seeds.at(Seeds.FIXED + 1), NEW_SEEDS).seedCount());
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(longs = {475, 726, 1105, 1725})
+    void invariantsHoldUnderTheSeedOfAPastFault(long seed) throws Exception {
+        assertEquals(1, search(seed, 1).seedCount());
+    }
+
     @Tag("long")
     @Test
     void invariantsHoldUnderEverySeed() throws Exception {
-        long first = Long.getLong("uitto.simulation.first-seed", 1);
+        long first = Long.getLong("uitto.simulation.first-seed", Seeds.at(Seeds.FIXED + NEW_SEEDS + 1));
         long count = Long.getLong("uitto.simulation.seeds", SEEDS);
 
         assertEquals(count, search(first, count).seedCount());

@@ -3,6 +3,7 @@ package org.uitto.laboratory.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,13 +14,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeHostPlacement;
 import org.uitto.samples.Main;
@@ -28,9 +32,10 @@ import org.uitto.samples.TestJvm;
 
 /**
  * A rolling update from a released version to this one, and a rolling downgrade, under load. In the mixed clusters each
- * version leads, sends its snapshot to an empty node of the other version, and is killed.
+ * version leads, sends its snapshot to an empty node of the other version, and is killed. A commit tests the last
+ * release, and one older release that its hash selects.
  *
- * <p>A test starts about fifty JVMs one after another, so its duration depends on the machine. Failures are detected by
+ * <p>A long test starts about fifty JVMs one after another, so its duration depends on the machine. Failures are detected by
  * the time limit of each step instead, see {@link MixedCluster#await}.
  */
 @Timeout(3600)
@@ -51,7 +56,7 @@ class MixedVersionsTest {
     @Tag("long")
     @Test
     void survivesARollingUpdateAndDowngrade() throws Exception {
-        run(ReleasedJar.path(), mix -> {
+        run(inTurn(1), mix -> {
             mix.updateAndRollBackTwoNodes();
             mix.cluster.load.stop();
             long counted = mix.cluster.check();
@@ -65,33 +70,61 @@ class MixedVersionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClusterOfTheSecondReleaseCanBeRolledBackUntilUpgrade(boolean hasAgreedOnSecond) throws Exception {
-        rollBackAndUpgrade(ReleasedJar.pathOfSecond(), hasAgreedOnSecond);
+        rollBackAndUpgrade(inTurn(2), hasAgreedOnSecond);
     }
 
     /** The groups are at protocol version 3. The other tests cover the earlier versions. */
     @Tag("long")
     @Test
     void aClusterOfTheThirdReleaseCanBeRolledBackUntilUpgrade() throws Exception {
-        rollBackAndUpgrade(ReleasedJar.pathOfThird(), true);
+        rollBackAndUpgrade(inTurn(3), true);
     }
 
     @Tag("long")
     @Test
     void aClusterOfTheFourthReleaseCanBeRolledBackUntilUpgrade() throws Exception {
-        rollBackAndUpgrade(ReleasedJar.pathOfFourth(), true);
+        rollBackAndUpgrade(inTurn(4), true);
     }
 
     @Tag("long")
     @Test
     void aClusterOfTheFifthReleaseCanBeRolledBackUntilUpgrade() throws Exception {
-        rollBackAndUpgrade(ReleasedJar.pathOfFifth(), true);
+        rollBackAndUpgrade(inTurn(5), true);
+    }
+
+    @Tag("long")
+    @Test
+    void aClusterOfTheLastReleaseCanBeRolledBackUntilUpgrade() throws Exception {
+        rollBackAndUpgrade(ReleasedJar.path(ReleasedJar.LAST), true);
+    }
+
+    @Tag("thorough")
+    @Test
+    void theLastReleaseIsUpdatedNodeByNodeUnderLoad() throws Exception {
+        updateWithCanary(ReleasedJar.path(ReleasedJar.LAST));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @MethodSource("olderReleasesInTurn")
+    void anOlderReleaseIsUpdatedNodeByNodeUnderLoad(int release) throws Exception {
+        updateWithCanary(ReleasedJar.path(release));
+    }
+
+    static IntStream olderReleasesInTurn() {
+        return IntStream.range(1, ReleasedJar.LAST).filter(release -> Seeds.isTurnOf(release, ReleasedJar.LAST - 1));
+    }
+
+    /** Returns the jar of an older release, or skips the test if the commit selects another. */
+    private static String inTurn(int release) {
+        assumeTrue(
+                olderReleasesInTurn().anyMatch(selected -> selected == release), "This commit tests another release");
+        return ReleasedJar.path(release);
     }
 
     /** The usual update, with a canary that is rolled back once. It takes a fraction of the time of the other tests. */
-    @Tag("long")
-    @Test
-    void theLastReleaseIsUpdatedNodeByNodeUnderLoad() throws Exception {
-        run(ReleasedJar.pathOfFifth(), mix -> {
+    private void updateWithCanary(String jar) throws Exception {
+        run(jar, mix -> {
             mix.change("a", LocalCluster.OWN_CLASS_PATH);
             mix.cluster.transferLeadershipTo("a");
             mix.change("a", mix.jar);

@@ -152,8 +152,9 @@ class CommandOrderSimulationTest {
     @Test
     void manySeedsKeepTheInvariants() throws InterruptedException {
         long half = Long.getLong("uitto.simulation.order-seeds", 2_000) / 2;
-        search(actor(), 1, half);
-        search(entities(), 1 + half, half);
+        long first = Seeds.at(Seeds.FIXED + 1);
+        search(actor(), first, half);
+        search(entities(), first + half, half);
     }
 
     /** The only electable node has the address of a former incarnation of a voter whose configuration does not list it. */

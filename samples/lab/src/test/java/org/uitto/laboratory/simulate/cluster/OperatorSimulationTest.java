@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.simulate.ClusterPreset;
+import org.uitto.laboratory.simulate.SeedSearch;
 import org.uitto.laboratory.simulate.cluster.MixedOperations.Step;
 
 /** Backups, restores, recoveries, moves and rebuilds keep the invariants. A run throws at its first violation. */
@@ -56,6 +58,7 @@ class OperatorSimulationTest {
     @Test
     void automaticRepairRegainsFullReplicationInManySeeds() {
         assertTrue(LongStream.rangeClosed(1, 100)
+                        .map(Seeds::at)
                         .filter(seed -> performs(seed, OperatorAction.AUTOMATIC_REPAIR))
                         .count()
                 > 50);
@@ -74,7 +77,8 @@ class OperatorSimulationTest {
     @Tag("long")
     @Test
     void moreSeedsKeepTheInvariants() {
-        assertEquals(allActions(), run(1, 100));
+        run(25, 25); // The seed of a past fault.
+        SeedSearch.run(1, 100, seed -> run(seed, seed), performed -> assertEquals(allActions(), performed));
     }
 
     @Tag("thorough")

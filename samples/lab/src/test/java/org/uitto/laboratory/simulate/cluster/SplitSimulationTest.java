@@ -9,7 +9,9 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.simulate.ClusterPreset;
+import org.uitto.laboratory.simulate.SeedSearch;
 
 /** Splits keep the invariants under faults. A run throws at its first violation. */
 class SplitSimulationTest {
@@ -53,6 +55,7 @@ class SplitSimulationTest {
 
     private static long rebuiltCount(long firstSeed, long lastSeed) {
         return LongStream.rangeClosed(firstSeed, lastSeed)
+                .map(Seeds::at)
                 .map(seed -> ClusterPreset.SPLITS
                         .run(
                                 seed,
@@ -75,8 +78,11 @@ class SplitSimulationTest {
     @Tag("long")
     @Test
     void moreSeedsKeepTheInvariantsAndReachEveryFaultAndStage() {
-        Set<String> seen = run(SHORT_SEEDS + 1, 150);
+        run(90, 90); // The seed of a past fault.
+        SeedSearch.run(SHORT_SEEDS + 1, 150, seed -> run(seed, seed), SplitSimulationTest::assertEveryFaultAndStage);
+    }
 
+    private static void assertEveryFaultAndStage(Set<String> seen) {
         for (Stage stage : Stage.values()) {
             assertTrue(seen.stream().anyMatch(fault -> fault.startsWith(stage + ": ")), () -> "No fault in " + stage);
         }

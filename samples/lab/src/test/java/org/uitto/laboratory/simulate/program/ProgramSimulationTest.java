@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.uitto.laboratory.simulate.ClusterPreset;
+import org.uitto.laboratory.simulate.SeedSearch;
 import org.uitto.laboratory.simulate.SimulateCommand;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.cluster.OperatorAction;
@@ -87,8 +88,15 @@ class ProgramSimulationTest {
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {
-        Set<String> choices = run(THOROUGH_SEEDS + 1, Long.getLong("uitto.simulation.program-seeds", 200));
+        run(49, 49); // The seed of a past fault.
+        SeedSearch.run(
+                THOROUGH_SEEDS + 1,
+                Long.getLong("uitto.simulation.program-seeds", 200),
+                seed -> run(seed, seed),
+                ProgramSimulationTest::assertEveryChoice);
+    }
 
+    private static void assertEveryChoice(Set<String> choices) {
         Stream.of(Program.Style.values(), Program.StateKind.values(), Program.Feature.values())
                 .flatMap(Stream::of)
                 .forEach(choice -> assertTrue(choices.contains("PROGRAM: " + choice), choice::toString));
@@ -149,8 +157,14 @@ class ProgramSimulationTest {
     @Tag("long")
     @Test
     void aSearchDeploysEveryKindOfRelease() {
-        Set<String> choices = runReleases(8, Long.getLong("uitto.simulation.release-seeds", 150));
+        SeedSearch.run(
+                8,
+                Long.getLong("uitto.simulation.release-seeds", 150),
+                seed -> runReleases(seed, seed),
+                ProgramSimulationTest::assertEveryKindOfRelease);
+    }
 
+    private static void assertEveryKindOfRelease(Set<String> choices) {
         Stream.concat(
                         Stream.of(Edit.values()).map(Edit::name),
                         Stream.of(

@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.GuardedInput;
+import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.kryo.internal.schema.ClassSchema;
-import org.uitto.kryo.internal.schema.ClassVersions;
 
 /**
  * The schemas of the classes with which some data was serialized: the names, types and order of their fields. They are

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.internal.ScalaClasses;
-import org.uitto.kryo.internal.schema.ClassFacts;
+import org.uitto.kryo.internal.release.ClassFacts;
+import org.uitto.kryo.internal.release.VersionExchange;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ConstantNames;
 import org.uitto.kryo.internal.schema.RegisteredType;
-import org.uitto.kryo.internal.schema.VersionExchange;
 
 /**
  * Serializes an enum constant by name. Kryo's default is the ordinal, which silently changes its meaning when a

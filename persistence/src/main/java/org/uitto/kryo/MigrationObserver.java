@@ -16,12 +16,12 @@ import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.Reading;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
-import org.uitto.kryo.internal.schema.ClassVersions;
 import org.uitto.kryo.internal.schema.FieldSchema;
-import org.uitto.kryo.internal.schema.Reading;
 import org.uitto.kryo.internal.schema.RecordField;
-import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * Observes the records of one class that a replica reads. If the constructor changes a stored value, the data still needs that code: it is

@@ -2,8 +2,8 @@ package org.uitto.kryo;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.schema.RemovalListener;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.RemovalListener;
+import org.uitto.kryo.internal.release.VersionListener;
 
 /**
  * The state of one deserialization: the writer's schemas, and the listener for unknown fields. One per Kryo instance.

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.FieldRemovals;
+import org.uitto.kryo.internal.release.FieldRemovals.Successor;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
-import org.uitto.kryo.internal.schema.ClassVersions;
-import org.uitto.kryo.internal.schema.FieldRemovals;
-import org.uitto.kryo.internal.schema.FieldRemovals.Successor;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.kryo.internal.schema.RegisteredType;
-import org.uitto.kryo.internal.schema.VersionListener;
 
 /** Finds the {@link SchemaFieldMapping} for the next object, and caches the last one. One per serializer and Kryo instance. */
 @SuppressWarnings("ReferenceEquality") // The instances are usually identical, which is faster to test than equality.

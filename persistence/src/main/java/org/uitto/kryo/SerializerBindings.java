@@ -33,11 +33,11 @@ import org.uitto.kryo.internal.jackson.JacksonMigrations.Format;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.jackson.WrappedValue;
-import org.uitto.kryo.internal.schema.ClassVersions;
-import org.uitto.kryo.internal.schema.MessageListener;
+import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.MessageListener;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
-import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * Chooses the serializer of a <em>payload</em>: an application's value inside one of Uitto's own, such as the command, event or state of

@@ -16,10 +16,10 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
+import org.uitto.kryo.internal.release.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RegisteredType;
-import org.uitto.kryo.internal.schema.VersionDifferences;
-import org.uitto.kryo.internal.schema.VersionListener;
 
 /**
  * A serialized value, with its class id and the schemas of the classes that wrote it. Unlike a {@link RestingValue}, it may have been written by

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.kryo.internal.schema.ClassSchema;
-import org.uitto.kryo.internal.schema.ClassVersions;
 
 /**
  * Each edit of a class is read exactly or refused, in both directions, and the comparison of the schemas predicts which. Another class

@@ -15,9 +15,9 @@ import java.util.Objects;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.internal.release.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
-import org.uitto.kryo.internal.schema.VersionDifferences;
-import org.uitto.kryo.internal.schema.VersionListener;
 
 /** Reads stored values with the releases before, during and after a migration. */
 @SuppressWarnings("NullAway") // Fields that are not used yet are null.

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionDifferences;
 
 /** Reads stored values with three releases of the same classes. */
 final class StoredValueTest {

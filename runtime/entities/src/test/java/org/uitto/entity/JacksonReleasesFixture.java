@@ -26,8 +26,8 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.schema.VersionDifferences;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionListener;
 
 /** Compiles releases of the Jackson class {@code Account}, and reads the data of one with the next. */
 abstract class JacksonReleasesFixture {

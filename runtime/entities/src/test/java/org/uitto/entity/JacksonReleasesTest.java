@@ -42,7 +42,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
-import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;

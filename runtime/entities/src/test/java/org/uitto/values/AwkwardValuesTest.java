@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.uitto.entity.internal.rebuild.JsonWriter;
+import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.kryo.internal.ValueSize;

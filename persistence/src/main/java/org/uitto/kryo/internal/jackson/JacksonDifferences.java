@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.schema.FieldRemovals;
+import org.uitto.kryo.internal.release.FieldRemovals;
 
 /** The differences between a class and a recorded {@link JacksonStructure}, at one place and below it. Read-only once the comparison has returned it. */
 public final class JacksonDifferences {

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.internal.jackson.JacksonDifferences.Difference;
 import org.uitto.kryo.internal.jackson.JacksonDifferences.Kind;
-import org.uitto.kryo.internal.schema.ClassFacts;
-import org.uitto.kryo.internal.schema.ClassVersions;
-import org.uitto.kryo.internal.schema.FieldRemovals;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.ClassFacts;
+import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.FieldRemovals;
+import org.uitto.kryo.internal.release.VersionListener;
 
 /**
  * Records the structure of each Jackson class among the {@link ClassFacts}, and checks stored values against the structures that other releases

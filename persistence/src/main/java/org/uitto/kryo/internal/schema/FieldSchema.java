@@ -86,12 +86,12 @@ public record FieldSchema(String name, List<String> formerNames, RecordField.Kin
         return new FieldSchema(name, formerNames, KINDS[kind], type);
     }
 
-    static void writeNames(Output output, List<String> names) {
+    public static void writeNames(Output output, List<String> names) {
         output.writeVarInt(names.size(), true);
         names.forEach(output::writeString);
     }
 
-    static List<String> readNames(Input input) {
+    public static List<String> readNames(Input input) {
         int count = input.readVarInt(true);
         if (count < 0 || count > input.limit() - input.position()) {
             throw new KryoException(

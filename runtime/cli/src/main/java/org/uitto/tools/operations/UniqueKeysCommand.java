@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityInspection;
-import org.uitto.entity.internal.rebuild.JsonWriter;
+import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;

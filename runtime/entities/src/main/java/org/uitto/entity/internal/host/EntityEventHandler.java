@@ -24,7 +24,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.effect.Decision;

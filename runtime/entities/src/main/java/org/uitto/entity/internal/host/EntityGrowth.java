@@ -7,7 +7,7 @@ import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
-import org.uitto.entity.internal.storage.ViewIndex;
+import org.uitto.entity.internal.view.index.ViewIndex;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.MemoryLimitExempt;

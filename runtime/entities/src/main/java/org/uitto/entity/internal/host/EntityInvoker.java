@@ -17,7 +17,7 @@ import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.entity.internal.timers.TimerOwner;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;

@@ -25,14 +25,15 @@ import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SplitState;
-import org.uitto.entity.internal.storage.ViewIndex;
-import org.uitto.entity.internal.storage.ViewRowCheck;
 import org.uitto.entity.internal.timers.EntityTimers;
 import org.uitto.entity.internal.unique.UniqueCommand;
 import org.uitto.entity.internal.unique.UniqueKeys;
 import org.uitto.entity.internal.unique.UniqueRequests;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewFunctions;
+import org.uitto.entity.internal.view.index.IndexedViews;
+import org.uitto.entity.internal.view.index.ViewIndex;
+import org.uitto.entity.internal.view.index.ViewRowCheck;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
@@ -105,7 +106,8 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
         ViewFunctions views = new ViewFunctions(definition.views, codec, definition::passiveBehavior);
         active.useViews(views);
-        this.store = new EntityStore(key, context, new StoreHost<>(definition, context.system(), active), views);
+        EntityStore.Host storeHost = new StoreHost<>(definition, context.system(), active);
+        this.store = new EntityStore(key, context, storeHost, new IndexedViews(key, context, storeHost, views));
         active.setPassivatesEarly(!store.usesDisk());
         this.unique = new UniqueKeys(key, definition.constraints, context, active::compute, store);
         this.events =

@@ -9,7 +9,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.UniqueRows;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.idempotency.KeyRows;

@@ -13,6 +13,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.Key;
+import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Chunk;
 import org.uitto.entity.internal.rebuild.RebuildCommand.EventRange;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Rows;

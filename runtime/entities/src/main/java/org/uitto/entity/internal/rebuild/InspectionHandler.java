@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.ImportedState;
+import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Inspect;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Reply;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;

@@ -11,7 +11,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.NumberedEvent;
 
 /**

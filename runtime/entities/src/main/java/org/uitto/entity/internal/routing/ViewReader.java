@@ -28,7 +28,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.schema.MessageListener;
+import org.uitto.kryo.internal.release.MessageListener;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException.ViewUnavailable;
 

@@ -14,7 +14,7 @@ import org.uitto.store.internal.WorkingCopy;
 import org.uitto.store.internal.rows.RowKey;
 
 /** Writes the changes of committed states to one store. Blocks, and is used only by the tasks of the {@link WorkingCopy}. */
-final class ChangeWriter {
+public final class ChangeWriter {
     /**
      * The result of a write.
      *
@@ -34,20 +34,20 @@ final class ChangeWriter {
 
     private final WorkingCopy copy;
     private final StoredEntityCodec codec;
-    private final StoredViews views;
+    private final DiskViews views;
     private long number;
     private @Nullable String error;
 
     /** The slices that the store may have; null until they are known. */
     private @Nullable SliceRange extent;
 
-    ChangeWriter(WorkingCopy copy, StoredEntityCodec codec, StoredViews views) {
+    public ChangeWriter(WorkingCopy copy, StoredEntityCodec codec, DiskViews views) {
         this.views = views;
         this.copy = copy;
         this.codec = codec;
     }
 
-    long lastNumber() {
+    public long lastNumber() {
         return number;
     }
 

@@ -19,7 +19,7 @@ import scala.collection.immutable.TreeMap;
  * The entities of a group with the disk store: the recent changes, on top of a store that all versions of the state share. Only committed
  * versions are written, and a version is valid until a later one is.
  */
-record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long changedBytes, Indexes indexes)
+public record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long changedBytes, Indexes indexes)
         implements EntityRecords {
     private static final EntityMap<StoredEntity> NO_CHANGES = EntityMap.empty(IdTrie.empty());
 
@@ -29,7 +29,7 @@ record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long change
      * @param rows the stored indexes of timers and failed entities
      * @param trimmedBy the number of the last write whose changes this version has forgotten
      */
-    record Indexes(
+    public record Indexes(
             SliceCounts counts,
             SliceCounts failedCounts,
             TreeMap<String, Failure> failures,
@@ -38,7 +38,7 @@ record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long change
             long trimmedBy) {}
 
     /** Returns the entities that {@code store} has, given their numbers. */
-    static DiskRecords of(DiskStore store, SliceCounts counts, SliceCounts failedCounts) {
+    public static DiskRecords of(DiskStore store, SliceCounts counts, SliceCounts failedCounts) {
         TimerIndex timers = counts.total() == 0 ? TimerIndex.EMPTY : TimerIndex.NOT_LOADED;
         StoredRows rows = StoredRows.of(store, 0, EntityTypeKey.SLICES);
         return new DiskRecords(
@@ -98,7 +98,7 @@ record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long change
         return with(slice, id, earlier.record, new StoredEntity(earlier.record, offset, earlier.stateBytes));
     }
 
-    DiskRecords with(int slice, String id, @Nullable EntityRecord before, StoredEntity after) {
+    public DiskRecords with(int slice, String id, @Nullable EntityRecord before, StoredEntity after) {
         StoredEntity replaced = changes.find(slice, id);
         return new DiskRecords(
                 store,
@@ -160,7 +160,7 @@ record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long change
     }
 
     /** Returns a copy without the changes that are stored after {@code write}, and with the timers that it has loaded. */
-    DiskRecords trimmed(ChangeWriter.Write write) {
+    public DiskRecords trimmed(ChangeWriter.Write write) {
         EntityMap<StoredEntity> kept = NO_CHANGES;
         Map<String, StoredEntity> keptById = new HashMap<>();
         for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
@@ -188,7 +188,7 @@ record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long change
                         write.number()));
     }
 
-    IdTrie<StoredEntity> changesIn(int slice) {
+    public IdTrie<StoredEntity> changesIn(int slice) {
         return (IdTrie<StoredEntity>) changes.slice(slice);
     }
 

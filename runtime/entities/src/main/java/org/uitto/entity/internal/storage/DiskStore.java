@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.view.ViewFunctions;
+import org.uitto.entity.internal.release.RecordRewriter;
+import org.uitto.entity.internal.release.RewriteScheduler;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.StoreProvider;
@@ -32,7 +33,7 @@ import org.uitto.store.internal.rows.StoredRows;
  * The store below the {@link DiskRecords} of one replica, from a snapshot until another is restored. A background task opens it. From its first
  * committed state on, it belongs to the replica's thread.
  */
-final class DiskStore implements StoredRows.Source {
+public final class DiskStore implements StoredRows.Source {
     /** The stores in use in this JVM, whose changes share a part of the heap. */
     private static final AtomicInteger IN_USE = new AtomicInteger();
 
@@ -45,13 +46,13 @@ final class DiskStore implements StoredRows.Source {
 
     private static final int CHANGE_BYTES_PER_TIMER = 4_096;
 
-    final EntityTypeKey<?> key;
-    final WorkingCopy copy;
-    final StoredEntityCodec codec;
-    final ChangeWriter writer;
+    public final EntityTypeKey<?> key;
+    public final WorkingCopy copy;
+    public final StoredEntityCodec codec;
+    public final ChangeWriter writer;
     final LoadedValues loaded;
     final RecordRewriter rewriter;
-    final StoredViews views;
+    public final DiskViews views;
 
     final RewriteScheduler rewrites;
     private final StateStore.Setup setup;
@@ -72,12 +73,12 @@ final class DiskStore implements StoredRows.Source {
     private boolean isInUse;
 
     /** @param differences receives, on any thread, how the records that are read differ from the classes */
-    DiskStore(
+    public DiskStore(
             EntityTypeKey<?> key,
             ActorSystem<?> system,
             StateStore.Setup setup,
             Predicate<String> isActive,
-            ViewFunctions functions,
+            Function<DiskStore, DiskViews> newViews,
             VersionListener<Omission> differences) {
         KryoCodec kryo = KryoCodec.get(system);
         this.key = key;
@@ -87,20 +88,20 @@ final class DiskStore implements StoredRows.Source {
         this.codec = new StoredEntityCodec(kryo, differences);
         this.rewriter = new RecordRewriter(copy, codec, kryo, differences);
         rewriter.postpone();
-        this.rewrites = new RewriteScheduler(this, system, setup);
-        this.views = new StoredViews(this, functions);
+        this.rewrites = new RewriteScheduler(rewriter, copy, this::submit, system, setup);
+        this.views = newViews.apply(this);
         this.writer = new ChangeWriter(copy, codec, views);
         this.loaded = new LoadedValues(this, isActive);
         this.maxTimerCount = (int) Math.max(2, provider.maxChangeBytes() / CHANGE_BYTES_PER_TIMER);
     }
 
     /** See {@link StoreProvider#runsClassPath}. */
-    boolean runsClassPath() {
+    public boolean runsClassPath() {
         return provider.runsClassPath();
     }
 
     /** Returns how many timers are kept on the heap. */
-    int maxTimerCount() {
+    public int maxTimerCount() {
         return maxTimerCount;
     }
 
@@ -181,7 +182,7 @@ final class DiskStore implements StoredRows.Source {
     }
 
     /** Runs a task of the working copy, and after it {@code then} on the replica's thread. Thread-safe. */
-    void submit(Runnable task, Runnable then) {
+    public void submit(Runnable task, Runnable then) {
         var unused = copy.submit(() -> {
                     task.run();
                     return then;

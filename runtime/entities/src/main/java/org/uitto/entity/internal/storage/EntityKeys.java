@@ -6,9 +6,9 @@ import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.RowKind;
 
 /** The keys of entities and their indexes in a store. Ids are encoded as CESU-8, whose order is that of Java's strings. */
-final class EntityKeys {
+public final class EntityKeys {
     /** The id; see {@link StoredEntityCodec} for the value. */
-    static final RowKind ENTITY = new RowKind(0);
+    public static final RowKind ENTITY = new RowKind(0);
 
     /** The deadline of the entity's next timer (8 bytes) and its id. The value is the timer's index (4 bytes). */
     static final RowKind TIMER = new RowKind(1);
@@ -32,11 +32,11 @@ final class EntityKeys {
         return kind.key(slice, bytes);
     }
 
-    static RowKey of(RowKind kind, int slice, String id) {
+    public static RowKey of(RowKind kind, int slice, String id) {
         return kind.key(slice, append(ByteBuffer.allocate(3 * id.length()), id));
     }
 
-    static RowKey of(int slice, EntityTimerDeadline timer) {
+    public static RowKey of(int slice, EntityTimerDeadline timer) {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + 3 * timer.entityId().length());
         return TIMER.key(slice, append(bytes.putLong(timer.atMillis() ^ Long.MIN_VALUE), timer.entityId()));
     }
@@ -51,7 +51,7 @@ final class EntityKeys {
                 bytes.getLong() ^ Long.MIN_VALUE, ByteBuffer.wrap(value).getInt(), readId(bytes));
     }
 
-    static String idOf(RowKey key) {
+    public static String idOf(RowKey key) {
         return readId(ByteBuffer.wrap(key.bytes()));
     }
 

@@ -40,7 +40,7 @@ public final class EntityMap<V> {
         return size;
     }
 
-    PersistentEntityIdMap<V> slice(int slice) {
+    public PersistentEntityIdMap<V> slice(int slice) {
         PersistentEntityIdMap<V>[] row = rows[slice / ROW_LENGTH];
         PersistentEntityIdMap<V> found = row == null ? null : row[slice % ROW_LENGTH];
         return found == null ? empty : found;
@@ -61,7 +61,7 @@ public final class EntityMap<V> {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
-    EntityMap<V> with(int slice, PersistentEntityIdMap<V> changed) {
+    public EntityMap<V> with(int slice, PersistentEntityIdMap<V> changed) {
         int number = slice / ROW_LENGTH;
         PersistentEntityIdMap<V>[] row = rows[number];
         PersistentEntityIdMap<V>[] newRow = row == null ? new PersistentEntityIdMap[ROW_LENGTH] : row.clone();

@@ -81,7 +81,7 @@ public class EntityRecord {
         viewRows = rows;
     }
 
-    final EntityRows viewRows(String entityId, ViewFunctions functions) {
+    public final EntityRows viewRows(String entityId, ViewFunctions functions) {
         EntityRows rows = viewRows;
         if (rows == null) {
             rows = computeViewRows(entityId, functions);
@@ -91,7 +91,7 @@ public class EntityRecord {
     }
 
     /** Returns the rows of its serialized {@code state}. After a restart, the builder and the first checksum both need these. */
-    final EntityRows viewRowsOfStored(String entityId, RestingValue state, ViewFunctions functions) {
+    public final EntityRows viewRowsOfStored(String entityId, RestingValue state, ViewFunctions functions) {
         EntityRows rows = viewRows;
         if (rows == null) {
             return viewRows(entityId, functions);
@@ -99,7 +99,7 @@ public class EntityRecord {
         return rows.isOfStoredForm() ? rows : functions.rowsOfStored(entityId, () -> state);
     }
 
-    final EntityRows computeViewRows(String entityId, ViewFunctions functions) {
+    public final EntityRows computeViewRows(String entityId, ViewFunctions functions) {
         return this instanceof FailedEntityRecord
                 ? functions.failed(entityId, "it has failed on this node; see UittoEntityFailed")
                 : functions.rowsOfStored(entityId, () -> serialized(functions.codec()));

@@ -10,11 +10,9 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.view.ViewFunctions;
-import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionDifferences;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -38,7 +36,7 @@ public final class EntityStore implements StateStore<EntityTable> {
     private final EntityTypeKey<?> key;
     private final StateMachineContext context;
     private final Host host;
-    private final ViewFunctions views;
+    private final ReplicaViews views;
     private final Set<DiskStore> stores = new LinkedHashSet<>();
     private final VersionDifferences<Omission> differences = new VersionDifferences<>();
 
@@ -47,14 +45,11 @@ public final class EntityStore implements StateStore<EntityTable> {
     /** That of the committed state. */
     private @Nullable DiskStore current;
 
-    /** That of the latest state; null for a type without views. */
-    private volatile @Nullable ViewIndex index;
-
     private boolean hasOpenedCheckpoint;
     private boolean isRolledOut;
     private int failedCount;
 
-    public EntityStore(EntityTypeKey<?> key, StateMachineContext context, Host host, ViewFunctions views) {
+    public EntityStore(EntityTypeKey<?> key, StateMachineContext context, Host host, ReplicaViews views) {
         this.views = views;
         this.key = key;
         this.context = context;
@@ -67,7 +62,7 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     private DiskStore newStore() {
-        return new DiskStore(key, context.system(), setup(), host::isActive, views, differences);
+        return new DiskStore(key, context.system(), setup(), host::isActive, views::onDisk, differences);
     }
 
     /** Returns {@code empty} in the store that this node uses. */
@@ -78,64 +73,37 @@ public final class EntityStore implements StateStore<EntityTable> {
 
     /** Returns a state that replaces the committed one, with its own views. */
     public EntityTable withViews(EntityTable table) {
-        if (views.views().isEmpty() || context.storage() == null) {
-            return table;
-        }
-        closeViews();
-        index = new ViewIndex(key, views, context, host, table);
-        return table.trackedFrom(new RecordChange(index));
-    }
-
-    private void closeViews() {
-        if (index != null) {
-            index.close();
-        }
+        return views.follow(table);
     }
 
     @Override
     public List<ViewStatus> views() {
-        return index == null ? List.of() : index.statuses();
+        return views.statuses();
     }
 
     @Override
     public byte[] checksumsOfViews(EntityTable table) {
-        try {
-            return views.views().isEmpty() || table.isOnDisk() || !context.hasFifthVersion()
-                    ? new byte[0]
-                    : new ViewChecksums(views.codec()).of(table, views);
-        } catch (Throwable e) {
-            ApplicationExceptionPolicy.contain(e); // A class that rejects its bytes must not prevent a comparison.
-            return new byte[0];
-        }
+        return views.checksums(table);
     }
 
     @Override
     public void compareViews(byte[] own, byte[] other, String source) {
-        if (index != null) {
-            index.compare(own, other, source);
-        }
+        views.compare(own, other, source);
     }
 
     @Override
     public void forgetViewDifferences(String source) {
-        if (index != null) {
-            index.forgetDifferences(source);
-        }
+        views.forgetDifferences(source);
     }
 
     @Override
     public byte[] builtViews() {
-        ViewIndex latest = index;
-        return latest == null || usesDisk || !context.hasFifthVersion()
-                ? new byte[0]
-                : ViewChecksums.naming(latest.builtViews());
+        return usesDisk ? new byte[0] : views.built();
     }
 
     @Override
     public void restoreBuiltViews(byte[] built) {
-        if (index != null) {
-            index.onBuiltBefore(ViewChecksums.viewsIn(built));
-        }
+        views.restoreBuilt(built);
     }
 
     @Override
@@ -190,7 +158,7 @@ public final class EntityStore implements StateStore<EntityTable> {
             store.rewrites.allow();
         }
         if (trimmed.lastChange() != null) {
-            trimmed.lastChange().index.onCommitted(trimmed);
+            trimmed.lastChange().reader.onCommitted(trimmed);
         }
         return trimmed;
     }
@@ -229,7 +197,7 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     public void close() {
-        closeViews();
+        views.close();
         stores.forEach(DiskStore::close);
         if (current != null) {
             current.close();

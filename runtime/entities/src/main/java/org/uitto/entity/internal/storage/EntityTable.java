@@ -174,12 +174,12 @@ public final class EntityTable extends Entities implements StoredValues {
     }
 
     @Nullable
-    RecordChange lastChange() {
+    public RecordChange lastChange() {
         return lastChange;
     }
 
     /** Returns the same state as the start of another chain of changes, or of none. */
-    EntityTable trackedFrom(@Nullable RecordChange start) {
+    public EntityTable trackedFrom(@Nullable RecordChange start) {
         return new EntityTable(records, mailboxes, rows, codec, range, splitState, start);
     }
 
@@ -205,7 +205,7 @@ public final class EntityTable extends Entities implements StoredValues {
         return (HeapRecords) records;
     }
 
-    DiskRecords disk() {
+    public DiskRecords disk() {
         return (DiskRecords) records;
     }
 
@@ -316,7 +316,7 @@ public final class EntityTable extends Entities implements StoredValues {
     }
 
     /** Returns the entities of a slice, sorted by id. */
-    List<Map.Entry<String, EntityRecord>> entitiesIn(int slice) {
+    public List<Map.Entry<String, EntityRecord>> entitiesIn(int slice) {
         return heap().records().slice(slice).sortedEntries();
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the value type
  */
-final class IdTrie<V> implements PersistentEntityIdMap<V> {
+public final class IdTrie<V> implements PersistentEntityIdMap<V> {
     static final int BITS = 4;
     static final int BRANCHES = 1 << BITS;
     static final int FIRST_SHIFT = Integer.SIZE - BITS;
@@ -98,7 +98,7 @@ final class IdTrie<V> implements PersistentEntityIdMap<V> {
 
     /** Returns the empty tree. */
     @SuppressWarnings("unchecked") // The empty tree holds no value.
-    static <V> IdTrie<V> empty() {
+    public static <V> IdTrie<V> empty() {
         return (IdTrie<V>) EMPTY;
     }
 
@@ -195,7 +195,7 @@ final class IdTrie<V> implements PersistentEntityIdMap<V> {
     }
 
     /** Visits the entries in any order. */
-    void forEach(BiConsumer<String, V> visitor) {
+    public void forEach(BiConsumer<String, V> visitor) {
         visit(root, visitor);
     }
 

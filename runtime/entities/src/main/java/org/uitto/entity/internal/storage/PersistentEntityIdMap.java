@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the value type
  */
-interface PersistentEntityIdMap<V> {
+public interface PersistentEntityIdMap<V> {
 
     int size();
 

@@ -4,28 +4,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A link in the chain of the records that have changed between the committed {@link EntityTable} and a later version of it. Only a type
- * with views has one. The {@link ViewIndex} consumes the links as their versions are committed, on the replica's thread.
+ * with views has one. Its {@link Reader} consumes the links as their versions are committed, on the replica's thread.
  */
-final class RecordChange {
-    final ViewIndex index;
-    final String entityId;
+public final class RecordChange {
+    /** The rows of the views that follow one chain. */
+    public interface Reader {
+        void onCommitted(EntityTable table);
+    }
+
+    public final Reader reader;
+    public final String entityId;
 
     /** Null for a deletion. */
     @Nullable
-    EntityRecord record;
+    public EntityRecord record;
 
     /** Null once this link is consumed. */
     @Nullable
-    RecordChange previous;
+    public RecordChange previous;
 
     /** Creates the start of a chain. */
-    RecordChange(ViewIndex index) {
-        this.index = index;
+    public RecordChange(Reader reader) {
+        this.reader = reader;
         this.entityId = "";
     }
 
-    RecordChange(RecordChange previous, String entityId, @Nullable EntityRecord record) {
-        this.index = previous.index;
+    public RecordChange(RecordChange previous, String entityId, @Nullable EntityRecord record) {
+        this.reader = previous.reader;
         this.entityId = entityId;
         this.record = record;
         this.previous = previous;

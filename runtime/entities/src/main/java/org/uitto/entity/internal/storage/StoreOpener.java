@@ -39,7 +39,7 @@ final class StoreOpener {
         store.writer.clip(handover.rangeOrAll());
         EntityTable table = CheckpointedEntities.of(handover).in(store);
         store.rewriter.resume(parent.rewriter.progress());
-        store.views.inherit(parent.views);
+        store.views.inheritFrom(parent);
         return table;
     }
 

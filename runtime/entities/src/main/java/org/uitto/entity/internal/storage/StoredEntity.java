@@ -5,10 +5,10 @@ import org.uitto.kryo.RestingValue;
 import org.uitto.store.internal.rows.Change;
 
 /** Everything that the disk store has about one entity, so that a command needs one read. */
-final class StoredEntity extends Change {
+public final class StoredEntity extends Change {
     static final StoredEntity ABSENT = new StoredEntity(null, null, 0);
 
-    final @Nullable EntityRecord record;
+    public final @Nullable EntityRecord record;
     final @Nullable ImportOffset importOffset;
 
     /** The length of its state when that was last serialized. */
@@ -16,7 +16,7 @@ final class StoredEntity extends Change {
 
     private final int viewRowBytes;
 
-    StoredEntity(@Nullable EntityRecord record, @Nullable ImportOffset importOffset, int earlierStateBytes) {
+    public StoredEntity(@Nullable EntityRecord record, @Nullable ImportOffset importOffset, int earlierStateBytes) {
         this.record = record;
         this.importOffset = importOffset;
         this.viewRowBytes = record == null ? 0 : record.viewRowBytes();

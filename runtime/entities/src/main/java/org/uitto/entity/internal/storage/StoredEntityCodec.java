@@ -2,22 +2,29 @@ package org.uitto.entity.internal.storage;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.release.RecordRewriter;
+import org.uitto.entity.internal.release.RewritableRecords;
+import org.uitto.entity.internal.release.RewriteFindings;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.schema.VersionDifferences;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.store.internal.StoreException;
+import org.uitto.store.internal.StoreView;
+import org.uitto.store.internal.rows.Row;
+import org.uitto.store.internal.rows.RowKey;
 
 /**
  * Encodes the entities of one store. Layout: flags (1 byte); an import offset as its source (string), number (varint) and whether it is closed; then
@@ -27,7 +34,8 @@ import org.uitto.store.internal.StoreException;
  * <p>Each snapshot has the list of schemas, so a state of older classes is converted when it is read, until a {@link RecordRewriter} has replaced it.
  * One thread encodes, and any decodes.
  */
-final class StoredEntityCodec {
+public final class StoredEntityCodec implements RewritableRecords {
+    private static final int BYTES_PER_PAGE = 1 << 20;
     private static final int HAS_STATE = 1;
     private static final int HAS_FAILED = 2;
     private static final int IS_IMPORTED = 4;
@@ -65,21 +73,48 @@ final class StoredEntityCodec {
     private final VersionListener<Omission> listener;
     private volatile boolean isAllCurrent = true;
 
-    /** Whether an earlier release has left records that need its undeclared migration. */
-    volatile boolean hasUnconverted;
+    private volatile boolean hasUnconverted;
 
     /** @param listener receives how the states that are decoded differ from the classes */
-    StoredEntityCodec(KryoCodec codec, VersionListener<Omission> listener) {
+    public StoredEntityCodec(KryoCodec codec, VersionListener<Omission> listener) {
         this.codec = codec;
         this.listener = listener;
     }
 
-    /** Sets whether no record has another version. Equal schemas do not show that, because some changes leave them the same. */
-    void setAllCurrent(boolean isCurrent) {
+    @Override
+    public RowKey firstKey(int slice) {
+        return EntityKeys.ENTITY.first(slice);
+    }
+
+    @Override
+    public List<Row> page(StoreView view, RowKey next, int endSlice, int maxCount) {
+        List<Row> page = new ArrayList<>();
+        long[] lengthBytes = {0};
+        view.scan(next.toStoreKey(), EntityKeys.startOf(endSlice), (key, value) -> {
+            page.add(new Row(RowKey.ofStoreKey(key), value));
+            lengthBytes[0] += value.length;
+            return page.size() < maxCount && lengthBytes[0] < BYTES_PER_PAGE;
+        });
+        return page;
+    }
+
+    @Override
+    public boolean hasUnconverted() {
+        return hasUnconverted;
+    }
+
+    @Override
+    public void setUnconverted(boolean hasUnconverted) {
+        this.hasUnconverted = hasUnconverted;
+    }
+
+    @Override
+    public void setAllCurrent(boolean isCurrent) {
         isAllCurrent = isCurrent;
     }
 
-    List<ClassShapes> schemas() {
+    @Override
+    public List<ClassShapes> schemas() {
         return byNumber.stream().map(schemas -> schemas.writtenAs).toList();
     }
 
@@ -123,11 +158,11 @@ final class StoredEntityCodec {
     }
 
     /** Returns the value of a view's row: the number of its schemas (varint), and its bytes. */
-    byte[] encodeValue(RestingValue value) {
+    public byte[] encodeValue(RestingValue value) {
         return withState(new Output(Integer.BYTES + 1), value);
     }
 
-    StoredValue decodeValue(byte[] value) {
+    public StoredValue decodeValue(byte[] value) {
         Input input = new Input(value);
         ClassShapes writtenAs = byNumber.get(input.readVarInt(true)).writtenAs;
         return StoredValue.ofRemaining(input, writtenAs);
@@ -143,7 +178,7 @@ final class StoredEntityCodec {
      *
      * @param converts whether the state is serialized again in any case, because a serializer without schemas may have changed
      */
-    StoredEntity decode(String id, byte @Nullable [] value, boolean converts) {
+    public StoredEntity decode(String id, byte @Nullable [] value, boolean converts) {
         if (value == null) {
             return StoredEntity.ABSENT;
         }
@@ -174,7 +209,13 @@ final class StoredEntityCodec {
                 : new ImportOffset(input.readString(), input.readVarLong(true), input.readBoolean());
     }
 
-    /** Returns a value with its state as this process writes it; null if that is the same, or might lose data. */
+    @Override
+    public byte @Nullable [] rewrite(Row row, RewriteFindings findings) {
+        return row.key().kind().equals(EntityKeys.ENTITY)
+                ? rewrite(EntityKeys.idOf(row.key()), row.value(), findings)
+                : null;
+    }
+
     byte @Nullable [] rewrite(String id, byte[] value, RewriteFindings findings) {
         Input input = new Input(value);
         int headerBytes;

@@ -18,7 +18,7 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.rows.RowKey;
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.DeclaredType;
-import org.uitto.kryo.internal.schema.ClassFacts;
+import org.uitto.kryo.internal.release.ClassFacts;
 import org.uitto.replicated.internal.copy.DeepCopy;
 import org.uitto.replicated.internal.copy.SharingAnalysis;
 import org.uitto.replicated.internal.copy.ViewOfPart;

@@ -7,8 +7,8 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.schema.MessageListener;
-import org.uitto.kryo.internal.schema.RemovalListener;
+import org.uitto.kryo.internal.release.MessageListener;
+import org.uitto.kryo.internal.release.RemovalListener;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 

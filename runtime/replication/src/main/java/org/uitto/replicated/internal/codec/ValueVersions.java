@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /** Compares the versions of the classes in stored values with those of this node. Not thread-safe. */

@@ -25,7 +25,7 @@ import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.MessageRoom;
-import org.uitto.kryo.internal.schema.VersionExchange;
+import org.uitto.kryo.internal.release.VersionExchange;
 import org.uitto.log.EntryBatch;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;

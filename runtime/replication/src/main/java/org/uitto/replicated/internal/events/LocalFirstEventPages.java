@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.internal.schema.VersionExchange;
+import org.uitto.kryo.internal.release.VersionExchange;
 import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.log.ProtocolVersion;

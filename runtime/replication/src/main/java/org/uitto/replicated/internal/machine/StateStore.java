@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.StoreFile;

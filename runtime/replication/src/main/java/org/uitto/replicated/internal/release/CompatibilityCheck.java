@@ -3,7 +3,7 @@ package org.uitto.replicated.internal.release;
 import java.util.List;
 import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.internal.schema.FieldRemovals;
+import org.uitto.kryo.internal.release.FieldRemovals;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.internal.machine.UnreadableValues;

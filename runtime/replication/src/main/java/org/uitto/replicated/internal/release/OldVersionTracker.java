@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.log.LogPosition;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.OldVersions;

@@ -10,7 +10,7 @@ import org.uitto.kryo.SchemaVersion;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.RecordAnalysis;
-import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.OldVersions.Use;
 import org.uitto.replicated.internal.codec.ValueCodec;

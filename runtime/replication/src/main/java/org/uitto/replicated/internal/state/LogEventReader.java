@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionListener;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.schema.VersionDifferences;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.internal.codec.ValueCodec;

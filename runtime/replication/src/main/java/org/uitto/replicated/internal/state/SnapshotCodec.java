@@ -18,7 +18,7 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.CanonicalForm;
-import org.uitto.kryo.internal.schema.ClassVersions;
+import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.SnapshotChecksum;
 import org.uitto.log.store.SnapshotBytes;

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.UnreadableBytesException;
-import org.uitto.kryo.internal.schema.MessageListener;
+import org.uitto.kryo.internal.release.MessageListener;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /** Reads the commands and replies that other releases of a Jackson class write. */

@@ -1,0 +1,5 @@
+/** What the releases of an application have done to its classes; see {@code docs/internals/mechanisms/releases.md}. */
+@NullMarked
+package org.uitto.kryo.internal.release;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,259 @@
+package org.uitto.entity.internal.json;
+
+import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.Calendar;
+import java.util.Collections;
+import java.util.Date;
+import java.util.HexFormat;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TimeZone;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.CollectionContents;
+import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.ProtobufMessages;
+import org.uitto.kryo.internal.ScalaClasses;
+
+/** Writes any state or event as one line of JSON, from its fields. It needs no annotations and no JSON library. {@link JsonReader} needs the value to read it back. An object has an {@code @class} where its declaration does not show that. */
+public final class JsonWriter {
+    private static final int MAX_DEPTH = 200;
+
+    private record Part(@Nullable Object value, DeclaredType declared) {
+        Part(@Nullable Object value) {
+            this(value, DeclaredType.UNKNOWN);
+        }
+    }
+
+    private final StringBuilder json = new StringBuilder();
+    private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private final int maxLength;
+
+    private JsonWriter(int maxLength) {
+        this.maxLength = maxLength;
+    }
+
+    public static String toJson(@Nullable Object value) {
+        return toJson(value, Integer.MAX_VALUE);
+    }
+
+    /** Gives up with an {@link IllegalArgumentException} at about {@code maxLength} characters, or if the value is nested too deeply. */
+    public static String toJson(@Nullable Object value, int maxLength) {
+        JsonWriter writer = new JsonWriter(maxLength);
+        writer.writeRoot(value);
+        return writer.json.toString();
+    }
+
+    /** Writes a part of a value, as it appears within the whole. */
+    public static String toJson(@Nullable Object value, DeclaredType declared) {
+        JsonWriter writer = new JsonWriter(Integer.MAX_VALUE);
+        writer.write(value, declared);
+        return writer.json.toString();
+    }
+
+    /** Writes an object with these fields, one of which names the class of another. */
+    public static String toLine(Map<String, Object> fields, int maxLength) {
+        JsonWriter writer = new JsonWriter(maxLength);
+        writer.writeObject(fields, writer::writeRoot);
+        return writer.json.toString();
+    }
+
+    private void writeRoot(@Nullable Object value) {
+        write(
+                value,
+                value == null
+                        ? DeclaredType.UNKNOWN
+                        : DeclaredType.of(
+                                value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass()));
+    }
+
+    private void requireRoom(int length) {
+        if (length > maxLength - json.length()) {
+            throw new IllegalArgumentException("its JSON exceeds " + maxLength + " characters");
+        }
+    }
+
+    private void write(@Nullable Object value, DeclaredType declared) {
+        requireRoom(1);
+        if (value == null || value instanceof Boolean || isJsonNumber(value)) {
+            json.append(value);
+        } else if (value instanceof Done) { // The stored form of a null state.
+            write(null, declared);
+        } else if (value instanceof Optional<?> optional) {
+            write(optional.orElse(null), declared.argument(0, 1));
+        } else if (value instanceof scala.Option<?> option) {
+            write(option.isEmpty() ? null : option.get(), declared.argument(0, 1));
+        } else if (value instanceof ByteString bytes) {
+            write(bytes.toArrayUnsafe(), declared);
+        } else if (value instanceof ByteBuffer buffer) {
+            write(ByteString.fromByteBuffer(buffer.duplicate()), declared);
+        } else if (value instanceof byte[] bytes) {
+            writeString(Base64.getEncoder().encodeToString(bytes));
+        } else if (enclosing.size() < MAX_DEPTH && enclosing.add(value)) {
+            writeComposite(value, declared);
+            enclosing.remove(value);
+        } else if (!enclosing.contains(value) && maxLength < Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("its objects are nested more than " + MAX_DEPTH + " levels deep");
+        } else {
+            writeString("(cyclic or too deeply nested)");
+        }
+    }
+
+    private static boolean isJsonNumber(Object value) {
+        return value instanceof Number number
+                && Double.isFinite(number.doubleValue())
+                && (ClassModel.isJdk(value.getClass()) || ScalaClasses.isOfLibrary(value.getClass()));
+    }
+
+    private void writeComposite(Object value, DeclaredType declared) {
+        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+        CollectionContents contents = CollectionContents.of(value);
+        String text = contents == null ? textOf(value) : null;
+        if (text != null && isOneOfSeveralEnums(value, declared)) {
+            writeObject(new TreeMap<>(Map.of("@class", type.getName(), "value", text)), this::writeString);
+        } else if (text != null) {
+            writeString(text);
+        } else if (contents != null && contents.isMap()) {
+            writeMap(contents, declared);
+
+        } else if (contents != null) {
+            writeArray(contents.items(), item -> write(item, declared.argument(0, 1)));
+        } else if (type.isArray()) {
+            writeArray(
+                    IntStream.range(0, Array.getLength(value))::iterator,
+                    (Integer i) -> write(Array.get(value, i), DeclaredType.UNKNOWN));
+        } else {
+            writeObject(fieldsOf(value, declared), part -> write(part.value, part.declared));
+        }
+    }
+
+    private static boolean isOneOfSeveralEnums(Object value, DeclaredType declared) {
+        return value instanceof Enum && declared.raw().isInterface();
+    }
+
+    private static Map<String, Part> fieldsOf(Object value, DeclaredType declared) {
+        List<FieldModel> fields = ClassModel.of(value.getClass()).serializedFields();
+        Map<String, Part> parts = new LinkedHashMap<>();
+        if (fields.isEmpty() || value.getClass() != declared.raw()) {
+            parts.put("@class", new Part(value.getClass().getName()));
+        }
+        if (value instanceof Throwable exception) {
+            parts.put("message", new Part(exception.getMessage()));
+            parts.put("cause", new Part(exception.getCause()));
+        }
+        for (FieldModel field : fields) { // One of a superclass may have the same name.
+            parts.put(
+                    parts.containsKey(field.name()) ? field.qualifiedName() : field.name(),
+                    new Part(field.read(value), field.declaredType()));
+        }
+        return parts;
+    }
+
+    /** Returns null unless the value is written as a string. An application's {@code toString} may omit anything, so it is not called. */
+    @SuppressWarnings("JavaUtilDate")
+    private static @Nullable String textOf(Object value) {
+        Class<?> type = value.getClass();
+        if (value instanceof Enum<?> constant) {
+            return constant.name();
+        } else if (value instanceof scala.Product constant && ScalaClasses.isSingleton(type)) {
+            return constant.productPrefix();
+        } else if (type == Date.class) { // Its own text lacks the milliseconds, and depends on the node's time zone.
+            return ((Date) value).toInstant().toString();
+        } else if (value instanceof Calendar calendar) {
+            return calendar.toInstant() + "[" + calendar.getTimeZone().getID() + "]";
+        } else if (value instanceof TimeZone zone) {
+            return zone.getID();
+        } else if (value instanceof Pattern pattern && pattern.flags() != 0) {
+            return pattern + " (flags " + pattern.flags() + ")";
+        }
+        boolean isText = value instanceof scala.Enumeration.Value
+                || value instanceof RecipientRef
+                || value instanceof org.apache.pekko.actor.ActorRef
+                || value instanceof ClassicActorSystemProvider
+                || ProtobufMessages.includes(type)
+                || (ClassModel.isJdk(type)
+                        && !(value instanceof Throwable)
+                        && ClassModel.of(type).overrides("toString"));
+        return isText ? value.toString() : null;
+    }
+
+    /** Writes an object if the keys have distinct texts, and otherwise an array of objects with a {@code key} and a {@code value}. */
+    private void writeMap(CollectionContents map, DeclaredType declared) {
+        Map<String, Part> byText = new LinkedHashMap<>();
+        for (Object item : map.items()) {
+            Object key = map.keyOf(item);
+            String text = key == null || isJsonNumber(key)
+                    ? String.valueOf(key)
+                    : CollectionContents.of(key) != null || isOneOfSeveralEnums(key, declared.argument(0, 2))
+                            ? null
+                            : textOf(key);
+            if (text == null
+                    || byText.put(text, new Part(((Map.Entry<?, ?>) item).getValue(), declared.argument(1, 2)))
+                            != null) {
+                writeArray(map.items(), entry -> writeEntry((Map.Entry<?, ?>) entry, declared));
+                return;
+            }
+        }
+        writeObject(byText, part -> write(part.value, part.declared));
+    }
+
+    private void writeEntry(Map.Entry<?, ?> entry, DeclaredType map) {
+        json.append("{\"key\":");
+        write(entry.getKey(), map.argument(0, 2));
+        json.append(",\"value\":");
+        write(entry.getValue(), map.argument(1, 2));
+        json.append('}');
+    }
+
+    private <T> void writeObject(Map<String, T> fields, Consumer<T> writer) {
+        writeAll('{', fields.entrySet(), '}', field -> {
+            writeString(field.getKey());
+            json.append(':');
+            writer.accept(field.getValue());
+        });
+    }
+
+    private <T> void writeArray(Iterable<T> items, Consumer<T> writer) {
+        writeAll('[', items, ']', writer);
+    }
+
+    private <T> void writeAll(char start, Iterable<T> items, char end, Consumer<T> writer) {
+        json.append(start);
+        String separator = "";
+        for (T item : items) {
+            json.append(separator);
+            separator = ",";
+            writer.accept(item);
+        }
+        json.append(end);
+    }
+
+    private void writeString(String text) {
+        requireRoom(text.length());
+        json.append('"');
+        text.codePoints().forEach(each -> {
+            if (Character.isISOControl(each) || Character.getType(each) == Character.SURROGATE) {
+                json.append("\\u").append(HexFormat.of().toHexDigits((char) each));
+            } else {
+                json.append(each == '"' || each == '\\' ? "\\" : "").appendCodePoint(each);
+            }
+        });
+        json.append('"');
+    }
+}

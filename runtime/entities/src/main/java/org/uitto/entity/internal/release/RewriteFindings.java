@@ -1,0 +1,34 @@
+package org.uitto.entity.internal.release;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.VersionDifferences;
+import org.uitto.replicated.internal.machine.UnreadableValues;
+
+/** The results of one pass of a {@link RecordRewriter} so far. Not thread-safe. */
+public final class RewriteFindings {
+    /** The classes whose old versions the rewritten records no longer have. */
+    final Set<String> rewritten = new TreeSet<>();
+
+    /** The classes of the records that were not rewritten. */
+    final Set<String> kept = new TreeSet<>();
+
+    UnreadableValues unreadable = UnreadableValues.NONE;
+
+    /** Whether a record has a value that the classes have no field for. */
+    boolean hasUnknownData;
+
+    /** See {@link StoredValue#rewrite}. */
+    @Nullable
+    public RestingValue rewrite(StoredValue stored, KryoCodec codec, VersionDifferences<Omission> differences) {
+        RestingValue current = stored.rewrite(
+                codec, rewritten, kept, differences, error -> unreadable = unreadable.plus("State " + error));
+        hasUnknownData |= differences.hasOmissions();
+        return current;
+    }
+}

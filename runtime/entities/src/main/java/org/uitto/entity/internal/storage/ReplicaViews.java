@@ -1,0 +1,27 @@
+package org.uitto.entity.internal.storage;
+
+import java.util.List;
+import org.uitto.replicated.ViewStatus;
+import org.uitto.replicated.internal.machine.StateStore;
+
+/** The views of one replica, to which its {@link EntityStore} passes the methods of {@link StateStore} that concern views. */
+public interface ReplicaViews {
+    DiskViews onDisk(DiskStore store);
+
+    /** Returns {@code table}, which replaces the committed state, with the start of a chain of {@link RecordChange}s if there are views. */
+    EntityTable follow(EntityTable table);
+
+    List<ViewStatus> statuses();
+
+    byte[] checksums(EntityTable table);
+
+    void compare(byte[] own, byte[] other, String source);
+
+    void forgetDifferences(String source);
+
+    byte[] built();
+
+    void restoreBuilt(byte[] built);
+
+    void close();
+}

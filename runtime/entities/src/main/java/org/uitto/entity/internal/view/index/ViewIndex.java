@@ -1,0 +1,406 @@
+package org.uitto.entity.internal.view.index;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.internal.storage.DiskStore;
+import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.EntityStore;
+import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.RecordChange;
+import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.storage.StoredEntity;
+import org.uitto.entity.internal.view.EntityRows;
+import org.uitto.entity.internal.view.ExtendedViewRequest;
+import org.uitto.entity.internal.view.ViewFunctions;
+import org.uitto.entity.internal.view.ViewKeys;
+import org.uitto.entity.internal.view.ViewReply;
+import org.uitto.entity.internal.view.ViewRequest;
+import org.uitto.kryo.StoredValue;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.ViewStatus;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
+
+/**
+ * The views of one replica, from a snapshot until another is restored. They follow the committed state, and are no part of it. Belongs to
+ * the replica's thread.
+ */
+public final class ViewIndex implements RecordChange.Reader {
+    /** The rows of the heap store at the cut of a split, for the new group. */
+    private record Handover(SliceRange slices, ViewRows rows, int builtSlices) {}
+
+    final ViewFunctions functions;
+
+    /** Null for the heap store. */
+    final @Nullable DiskStore store;
+
+    final EntityTypeKey<?> key;
+
+    final StateMachineContext context;
+    private final StateStore.Setup setup;
+    private final EntityStore.Host host;
+    final List<ViewState> views;
+    private final StoredValue noValue;
+
+    /** Null until the group has protocol version 5, and after {@link #close}. */
+    private @Nullable ViewBuilder builder;
+
+    private EntityTable committed = EntityTable.NONE;
+
+    /** The rows of the heap store. */
+    private ViewRows rows = ViewRows.EMPTY;
+
+    private UnwrittenRows unwritten;
+    private @Nullable Handover inherited;
+    private volatile @Nullable Handover handover;
+    private long trimmedBy = -1;
+    private List<ViewFailures> failures = List.of();
+    private boolean haveRowsChanged;
+
+    ViewIndex(
+            EntityTypeKey<?> key,
+            ViewFunctions functions,
+            StateMachineContext context,
+            EntityStore.Host host,
+            EntityTable initial) {
+        this.key = key;
+        this.functions = functions;
+        this.context = context;
+        this.setup = Objects.requireNonNull(context.storage());
+        this.host = host;
+        this.noValue = StoredValue.of(functions.valueOf(""));
+        this.unwritten = new UnwrittenRows(key);
+        this.store = initial.isOnDisk() ? initial.disk().store() : null;
+        this.views = store == null
+                ? functions.views().stream().map(ViewState::new).toList()
+                : StoredViews.of(store).states();
+        this.inherited = initial.lastChange() == null ? null : of(initial.lastChange()).handover;
+        if (initial.count() == 0) { // Without a snapshot, any view may be an earlier one.
+            views.forEach(view -> view.wasBuilt = true);
+        }
+    }
+
+    static ViewIndex of(RecordChange change) {
+        return (ViewIndex) change.reader;
+    }
+
+    /** Thread-safe. */
+    List<ViewKeys> builtViews() {
+        return views.stream()
+                .filter(view -> view.wasBuilt)
+                .map(view -> view.keys)
+                .toList();
+    }
+
+    void onBuiltBefore(List<ViewKeys> built) {
+        views.stream().filter(view -> built.contains(view.keys)).forEach(view -> view.wasBuilt = true);
+    }
+
+    /** Catches up with the committed state. */
+    @Override
+    public void onCommitted(EntityTable table) {
+        boolean isCut = !table.rangeOrAll().equals(committed.rangeOrAll());
+        committed = table;
+        consumeChanges(isCut);
+        if (builder == null && context.hasFifthVersion()) {
+            start();
+        } else if (builder == null) {
+            return;
+        } else if (isCut && store == null) {
+            EntityTable moved = table.splitState().handover();
+            handover = moved == null ? null : new Handover(moved.rangeOrAll(), rows, views.get(0).builtSlices);
+            rows = rows.only(table.rangeOrAll());
+        } else if (handover != null && table.splitState().handover() == null) {
+            handover = null;
+        }
+        if (store != null && table.disk().indexes().trimmedBy() > trimmedBy) {
+            // The unwritten rows of a retry may have hidden a failure row of these writes.
+            views.stream()
+                    .filter(view -> view.lastFailedWrite > trimmedBy)
+                    .forEach(view -> view.failureCount.incrementAndGet());
+            haveRowsChanged = true;
+            trimmedBy = table.disk().indexes().trimmedBy();
+            unwritten = new UnwrittenRows(key);
+            for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
+                table.disk().changesIn(slice).forEach((id, change) -> put(id, change.record));
+            }
+        }
+        for (ViewFailures each : failures) {
+            each.proceed(haveRowsChanged || isCut);
+        }
+        haveRowsChanged = false;
+    }
+
+    /** A new leader derives its state from the log again, so its changes may include earlier ones of entities that have moved since. */
+    private void consumeChanges(boolean isCut) {
+        Set<String> seen = new HashSet<>();
+        RecordChange change = Objects.requireNonNull(committed.lastChange());
+        for (RecordChange previous = change.previous; previous != null; previous = change.previous) {
+            if (builder == null) {
+                inherited =
+                        null; // These rows lack the change. A new group may get protocol version 5 after its parent.
+            } else if (seen.add(change.entityId)
+                    && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))
+                    && !isLeftToBuilder(change.entityId)) {
+                put(change.entityId, change.record);
+            }
+            change.previous = null;
+            change.record = null;
+            change = previous;
+        }
+    }
+
+    /** Returns whether the builder of the heap store has yet to start the slice of an entity. */
+    private boolean isLeftToBuilder(String entityId) {
+        return store == null && !views.get(0).isReady && key.sliceOf(entityId) > views.get(0).builtSlices;
+    }
+
+    private void start() {
+        if (inherited != null && inherited.slices.equals(committed.rangeOrAll())) {
+            rows = inherited.rows.only(inherited.slices);
+            int builtSlices = inherited.builtSlices;
+            views.forEach(view -> view.builtSlices = builtSlices);
+        }
+        inherited = null;
+        ViewBuilder started = new ViewBuilder(this, views, context.system(), setup);
+        builder = started;
+        failures = views.stream()
+                .map(view -> new ViewFailures(this, view, started, setup, host))
+                .toList();
+        started.start(store);
+    }
+
+    EntityTable committed() {
+        return committed;
+    }
+
+    /** Replaces the rows of an entity by those of its committed record, and returns their number. */
+    int put(String entityId, @Nullable EntityRecord record) {
+        EntityRows own = record == null ? EntityRows.NONE : record.viewRows(entityId, functions);
+        if (store == null) {
+            rows = rows.with(key.sliceOf(entityId), entityId, own, false);
+        } else {
+            unwritten.put(entityId, own);
+        }
+        for (byte[] rowKey : own.keys()) {
+            if (ViewKeys.isFailure(rowKey)) {
+                views.stream()
+                        .filter(view -> view.keys.contains(rowKey))
+                        .forEach(view -> view.failureCount.incrementAndGet());
+            }
+        }
+        haveRowsChanged = true;
+        return own.keys().length;
+    }
+
+    /** Called after a step of the builder, which may have changed the stored rows. */
+    void onStep() {
+        haveRowsChanged = true;
+    }
+
+    /** Returns the committed record of an entity; null if it has none, or only the disk store has it. */
+    @Nullable
+    EntityRecord recordOnHeap(String entityId) {
+        int slice = key.sliceOf(entityId);
+        if (store == null) {
+            return committed.find(slice, entityId);
+        }
+        StoredEntity change = committed.disk().changesIn(slice).find(entityId);
+        return change == null ? null : change.record;
+    }
+
+    /** Runs a query on all rows of the group; on another thread with the disk store. */
+    <T> CompletableFuture<T> read(Function<RowSource, T> query) {
+        return read(committed.rangeOrAll(), query);
+    }
+
+    private <T> CompletableFuture<T> read(SliceRange slices, Function<RowSource, T> query) {
+        DiskStore disk = store;
+        if (disk == null) {
+            return completedFuture(
+                    query.apply(new RowSource(key, slices, rows, slices.equals(committed.rangeOrAll()), null, null)));
+        }
+        Supplier<ViewRows> recent = unwritten.snapshot();
+        return disk.query(stored -> query.apply(new RowSource(key, slices, recent.get(), false, stored, disk.codec)));
+    }
+
+    /**
+     * Serves a request from the committed state.
+     *
+     * @return the reply or a {@link Rejection}; on another thread with the disk store
+     */
+    public static CompletionStage<?> query(
+            EntityTypeKey<?> key, EntityTable table, SliceRange slices, ExtendedViewRequest<?> extended) {
+        ViewRequest<?> request = extended.basic();
+        ViewIndex index = table.lastChange() == null ? null : of(table.lastChange());
+        List<ViewState> all = index == null ? List.of() : index.views;
+        Optional<ViewState> found = all.stream()
+                .filter(each -> each.view.name().equals(request.name())
+                        && (request.version() == ViewRequest.LATEST || each.view.version() == request.version()))
+                .max(Comparator.comparingInt(each -> each.view.version()));
+        if (index == null || found.isEmpty()) {
+            return completedFuture(new Rejection(
+                    ErrorCode.VIEW_UNAVAILABLE,
+                    "The nodes of " + slices.groupOf(key) + " do not have view " + request.name()
+                            + (request.version() == ViewRequest.LATEST ? "" : " (version " + request.version() + ")")
+                            + ". Pass it to Entity.withViews on each node. One of them has: "
+                            + all.stream().map(each -> each.view).toList()));
+        }
+        index.onCommitted(table);
+        return index.query(found.get(), slices, extended);
+    }
+
+    private CompletionStage<?> query(ViewState view, SliceRange slices, ExtendedViewRequest<?> request) {
+        // The version advances on another thread. Only with a builder do the rows have all committed changes.
+        if (builder == null && (!setup.isVersionKnown().getAsBoolean() || context.hasFifthVersion())) {
+            return completedFuture(refusal(ErrorCode.VIEW_BUILDING, view.view + " waits until its replica has joined"));
+        } else if (builder == null) {
+            // A replica without a state may not have received the group's version yet.
+            ErrorCode code = committed.range() == null ? ErrorCode.VIEW_UNAVAILABLE : ErrorCode.VIEW_NEEDS_UPGRADE;
+            return completedFuture(refusal(code, view.view + " " + needsUpgrade(ProtocolVersion.FIFTH)));
+        } else if (request.hasOptions() && context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH) {
+            return completedFuture(refusal(
+                    ErrorCode.VIEW_NEEDS_UPGRADE,
+                    "this query of " + view.view + " " + needsUpgrade(ProtocolVersion.SIXTH)));
+        } else if (view.hasDifference()) {
+            return completedFuture(changed(view));
+        } else if (!view.isReady) {
+            ErrorCode code = view.failure == null || request.skipsFailed()
+                    ? ErrorCode.VIEW_BUILDING
+                    : ErrorCode.VIEW_UNAVAILABLE;
+            return completedFuture(refusal(code, statusOf(view).text()));
+        }
+        boolean mayHaveFailures = view.mayHaveFailures();
+        return this.<Object>read(slices, source -> {
+            if (!view.isReady) { // The check of the stored rows runs meanwhile.
+                return refusal(ErrorCode.VIEW_BUILDING, view.view + " is being built");
+            }
+            Object reply = scan(view, source, request, mayHaveFailures || view.mayHaveFailures());
+            // A split may have ended while the scan waited for its thread.
+            return store == null || StoredViews.of(store).hasRowsOf(slices)
+                    ? reply
+                    : slices.moved(key).rejection();
+        });
+    }
+
+    private Object scan(ViewState view, RowSource source, ExtendedViewRequest<?> request, boolean mayHaveFailures) {
+        int maxSkipped = request.skipsFailed() ? ViewQuery.MAX_SKIPPED_ENTITIES : 0;
+        List<ViewReply.Row> failed =
+                mayHaveFailures ? view.failureRows(source, new byte[0], maxSkipped + 1) : List.of();
+        if (failed.size() > maxSkipped) {
+            String excess = request.skipsFailed()
+                    ? ". More than " + maxSkipped + " entities have failed, which a query cannot skip"
+                    : "";
+            return refusal(
+                    ErrorCode.VIEW_UNAVAILABLE,
+                    view.view + " "
+                            + view.findFailure(source, functions.codec()).orElseThrow() + excess);
+        }
+        // A simulated store has small limits, and so has several segments with few rows.
+        int segmentRows = store == null ? 0 : Math.min(StoredRowCounts.MAX_SEGMENT_ROWS, store.maxTimerCount());
+        Function<RowSource, ViewReply> scan = from -> new ViewScan(from, view, request, segmentRows).run(noValue);
+        boolean isDistinct = request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT;
+        RowSource cached = isDistinct ? source.withSeekCache(view) : source;
+        return (isDistinct || !request.prefixes().isEmpty() ? cached.withSharedIterator(scan) : scan.apply(source))
+                .withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
+    }
+
+    static String needsUpgrade(int version) {
+        return "needs protocol version " + version + ". Update all nodes, then run \"uitto upgrade\"";
+    }
+
+    private Rejection changed(ViewState view) {
+        return refusal(
+                ErrorCode.VIEW_CHANGED, view.view + " " + view.difference().orElse("has changed"));
+    }
+
+    private Rejection refusal(ErrorCode code, String text) {
+        return new Rejection(code, "In " + setup.group() + ", " + text + ".");
+    }
+
+    /** Returns whether a command must not disable the view. */
+    boolean isWorking(ViewState view) {
+        return (view.isReady || committed.count() == 0) && view.failure == null && !view.hasDifference();
+    }
+
+    /** Returns the approximate size of the rows of a record in the views of {@code table}. */
+    public static int rowBytes(EntityTable table, String entityId, @Nullable EntityRecord record) {
+        RecordChange change = table.lastChange();
+        return change == null || record == null
+                ? 0
+                : record.viewRows(entityId, of(change).functions).heapBytes();
+    }
+
+    /** Disables each view whose {@link ViewChecksums} differ. */
+    void compare(byte[] own, byte[] other, String source) {
+        List<ViewKeys> differing = ViewChecksums.differing(own, other);
+        views.stream().filter(view -> differing.contains(view.keys)).forEach(view -> view.onDifference(source));
+    }
+
+    void forgetDifferences(String source) {
+        views.forEach(view -> view.forgetDifference(source));
+    }
+
+    List<ViewStatus> statuses() {
+        if (builder == null && committed.lastChange() != null) {
+            onCommitted(committed); // The protocol version may have advanced since the last entry.
+        }
+        return views.stream().map(this::statusOf).toList();
+    }
+
+    private ViewStatus statusOf(ViewState view) {
+        SliceRange slices = committed.rangeOrAll();
+        int doneSlices = view.checkedSlices < 0 ? view.builtSlices : view.checkedSlices;
+        int percent = 100 * (doneSlices - slices.firstSlice()) / (slices.endSlice() - slices.firstSlice());
+        ViewBuilder running = builder;
+        // A node must not become ready before it knows whether the view has failed.
+        boolean isBuilt = running != null && view.isReady && (!view.mayHaveFailures() || view.failure != null);
+        return new ViewStatus(
+                key.name(),
+                view.view.name(),
+                view.view.version(),
+                isBuilt ? 100 : Math.max(0, Math.min(99, percent)),
+                running == null
+                        ? Optional.of(needsUpgrade(ProtocolVersion.FIFTH))
+                                .filter(text -> committed.range() != null
+                                        && setup.isVersionKnown().getAsBoolean()
+                                        && !context.hasFifthVersion())
+                        : Optional.ofNullable(view.failure)
+                                .or(() -> running.shortage().filter(text -> !view.isReady))
+                                .or(view::difference),
+                !isBuilt && view.wasBuilt && committed.count() > 0);
+    }
+
+    /** Stops building, and releases the rows. */
+    void close() {
+        if (builder != null) {
+            builder.stop();
+        }
+        builder = null;
+        committed = EntityTable.NONE;
+        rows = ViewRows.EMPTY;
+        unwritten = new UnwrittenRows(key);
+        trimmedBy = -1;
+        if (store == null) {
+            for (ViewState view : views) {
+                view.isReady = false;
+                view.builtSlices = 0;
+            }
+        }
+    }
+}

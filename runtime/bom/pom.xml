@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>Uitto BOM</name>
-  <description>The versions of Uitto's modules, and of the Pekko test kit that matches them.</description>
+  <description>The versions of Uitto's modules, and of the Pekko modules and the Micrometer that match them.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -41,6 +41,9 @@
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-lab</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-samples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_2.13</artifactId><version>1.7.0</version></dependency>
+      <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-serialization-jackson_2.13</artifactId><version>1.7.0</version></dependency>
+      <!-- All of Micrometer, because its modules must have one version. -->
+      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>1.18.0</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
 

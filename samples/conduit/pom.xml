@@ -28,6 +28,14 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- Before uitto-bom, so that Boot's version of Micrometer wins. -->
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.uitto</groupId>
         <artifactId>uitto-bom</artifactId>
         <version>0.7.0</version>

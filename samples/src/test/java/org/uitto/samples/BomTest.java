@@ -1,6 +1,7 @@
 package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The BOM and the Spring Boot samples lack our parent, so nothing else keeps them in step with the build. */
@@ -61,11 +63,20 @@ class BomTest {
         }
     }
 
-    @Test
-    void managesTheTestKitInTheVersionOfPekko() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"pekko-actor-testkit-typed_2.13, pekko", "pekko-serialization-jackson_2.13, pekko", "micrometer-bom, micrometer"})
+    void managesALibraryInTheTestedVersion(String artifact, String property) throws IOException {
         assertEquals(
-                found("<pekko.version>(.*)</", pomOf(".")).subList(0, 1),
-                found("pekko-actor-testkit-typed_2.13</artifactId><version>(.*)</version>", pomOf(BOM)));
+                found("<" + property + ".version>(.*)</", pomOf(".")).subList(0, 1),
+                found(artifact + "</artifactId><version>(.*)</version>", pomOf(BOM)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "docs/guide/getting-started.md", "docs/guide/spring-boot.md"})
+    void isInstalledByTheCommandOf(String page) throws IOException {
+        String modules = found("mvn -Plibrary -pl (\\S+)", Files.readString(Path.of("..", page))).get(0);
+
+        assertTrue(List.of(modules.split(",")).contains(BOM), modules);
     }
 
     @Test

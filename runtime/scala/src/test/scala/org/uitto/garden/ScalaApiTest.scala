@@ -134,11 +134,21 @@ class ScalaApiTest {
     def withPekkosAsk: Future[String] = {
       import org.apache.pekko.actor.typed.scaladsl.AskPattern._
       implicit val scheduler: org.apache.pekko.actor.typed.Scheduler = system.scheduler
-      garden.withIdempotencyKey("other").ask(Garden.Harvest(_))
+      (garden.withIdempotencyKey("other"): org.apache.pekko.actor.typed.RecipientRef[Garden.Command]).ask(Garden.Harvest(_))
     }
 
     assertEquals(List(1, 2, 2, 3), List(None, Some("key"), Some("key"), None).map(plant))
     assertEquals("leek", await(withPekkosAsk))
+  }
+
+  @Test
+  def asksBesideAskPatternWithoutAScheduler(): Unit = {
+    import org.apache.pekko.actor.typed.scaladsl.AskPattern._
+
+    assertEquals(3, await(garden.askWithStatus[Int](Garden.Plant(List("leek", "kale", "pea"), _))))
+    assertEquals("leek", await(garden.ask[String](Garden.Harvest(_))))
+    assertEquals("kale", await(garden ? Garden.Harvest))
+    assertEquals(List("pea"), List(garden).map(ref => await(ref.withIdempotencyKey("key").ask(Garden.Harvest(_)))))
   }
 
   @Test

@@ -136,7 +136,8 @@ class PageCodeTest {
                 }
             }
         }
-        return TEST_FILES.contains(name + ".java");
+        return TEST_FILES.contains(name + ".java")
+                || Files.exists(Path.of("../runtime/scala/src/test/scala/org/uitto/garden", name + ".scala"));
     }
 
     private static List<String> sources() throws IOException {

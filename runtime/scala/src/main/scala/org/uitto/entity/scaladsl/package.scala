@@ -25,7 +25,7 @@ package object scaladsl {
   type EntityRef[-Command] <: AskableRef[Command]
 
   /** An `EntityRef` with or without an idempotency key. */
-  type AskableRef[-Command] <: RecipientRef[Command]
+  type AskableRef[-Command] <: RecipientRef[Command] with AskMethods[Command]
 
   /** The methods of an `AskableRef`; see [[org.uitto.replicated.AskableRef]]. */
   implicit final class AskableRefOps[Command](private val ref: AskableRef[Command]) extends AnyVal {

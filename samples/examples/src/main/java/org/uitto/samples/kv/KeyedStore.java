@@ -7,7 +7,6 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
@@ -16,7 +15,6 @@ import org.uitto.replicated.ReplicatedBehavior;
  * <p>All commands, including reads, are linearizable. Size limits are enforced in the command handler, so no event,
  * reply or snapshot can become too large.
  */
-@KeepEvents(false)
 public final class KeyedStore extends ReplicatedBehavior<KeyedStore.Command, KeyedStore.Event, Entries> {
     /** The name of the actor on every node. */
     public static final String NAME = "kv";

@@ -6,11 +6,9 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
-import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** An entity that stores the last opaque payload, to measure the bare cost of an entity of a given size. */
-@KeepEvents(false)
 public final class TextEntity extends ReplicatedBehavior<TextEntity.Write, TextEntity.Written, TextEntity.Text> {
     /** The entity type. */
     public static final EntityTypeKey<Write> KEY = EntityTypeKey.create(Write.class, "TextEntity");

@@ -2,6 +2,11 @@ package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import org.apache.pekko.pattern.StatusReply;
+import org.slf4j.LoggerFactory;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.time.ZonedDateTime;
@@ -40,6 +45,17 @@ class LocalCommandsTest {
 
     record Unserializable(Runnable task, ActorRef<Seen> replyTo) implements Command {}
 
+    record Mirror(int number, ActorRef<Object> replyTo) implements Command, KryoSerializable {}
+
+    record Unbound() {}
+
+    record Element() {}
+
+    record OfARead() {}
+
+    private static final List<Object> REPLIES = List.of(
+            new Seen("", NOON), 1L, List.of(), StatusReply.error("no"), new Unbound(), StatusReply.success(List.of(new Element())), new OfARead());
+
     private static final class Echo extends ReplicatedBehavior<Command, String, String> {
         @Override
         protected String emptyState() {
@@ -51,6 +67,8 @@ class LocalCommandsTest {
             return (state, command) -> {
                 if (command instanceof Zoned zoned) {
                     return Effect().reply(zoned.replyTo(), new Seen(zoned.time().toString(), NOON));
+                } else if (command instanceof Mirror mirror) {
+                    return Effect().reply(mirror.replyTo(), REPLIES.get(mirror.number()));
                 } else if (command instanceof Drafted drafted) {
                     return Effect()
                             .reply(
@@ -84,6 +102,33 @@ class LocalCommandsTest {
                     join(leader.entityRefFor(KEY, "local")
                                     .<Seen>ask(replyTo -> new Unserializable(() -> {}, replyTo), TIMEOUT))
                             .text());
+        }
+    }
+
+    @Test
+    void aReplyWithoutASerializerIsDeliveredLocallyWithOneWarningForItsClass() {
+        Logger logger = (Logger) LoggerFactory.getLogger("org.uitto.replicated.internal.codec.LocalReplyCheck");
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        logger.addAppender(logged);
+        try (LoopbackCluster cluster = new LoopbackCluster(
+                ConfigFactory.parseString(
+                        "pekko.actor.serialization-bindings.\"" + Json.class.getName() + "\" = jackson-cbor"),
+                "a")) {
+            ClusterSharding leader = ClusterSharding.get(cluster.startNode("a"));
+            leader.init(Entity.of(KEY, context -> new Echo()));
+            EntityRef<Command> echo = leader.entityRefFor(KEY, "local");
+
+            for (int number : List.of(0, 1, 2, 3, 4, 4, 5, 5)) {
+                assertEquals(REPLIES.get(number).getClass(), join(echo.ask(replyTo -> new Mirror(number, replyTo), TIMEOUT)).getClass());
+            }
+            assertEquals(new OfARead(), join(echo.read(Consistency.linearizable(), replyTo -> new Mirror(6, replyTo), TIMEOUT)));
+
+            assertEquals(
+                    List.of(Unbound.class.getName(), Element.class.getName(), OfARead.class.getName()),
+                    logged.list.stream().map(event -> event.getArgumentArray()[0]).toList());
+        } finally {
+            logger.detachAppender(logged);
         }
     }
 

@@ -19,12 +19,14 @@ public final class LocalCopies {
     private final ChosenSerializers commands;
     private final ChosenSerializers wrappedCommands;
     private final ChosenSerializers replies;
+    private final LocalReplyCheck replyCheck;
 
     public LocalCopies(ValueCodec codec) {
         this.codec = codec;
         this.commands = ChosenSerializers.ofCommands(codec.system(), false);
         this.wrappedCommands = ChosenSerializers.ofCommands(codec.system(), true);
         this.replies = new ChosenSerializers(codec.system(), false);
+        this.replyCheck = LocalReplyCheck.ID.apply(codec.system());
     }
 
     /**
@@ -58,6 +60,7 @@ public final class LocalCopies {
                 return serialized.reply;
             }
         }
+        replyCheck.check(reply, codec);
         return mayChange(reply, replies) ? copyOf(reply) : reply;
     }
 

@@ -64,7 +64,11 @@ class BomTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"pekko-actor-testkit-typed_2.13, pekko", "pekko-serialization-jackson_2.13, pekko", "micrometer-bom, micrometer"})
+    @CsvSource({
+        "pekko-actor-testkit-typed_2.13, pekko",
+        "pekko-serialization-jackson_2.13, pekko",
+        "micrometer-bom, micrometer"
+    })
     void managesALibraryInTheTestedVersion(String artifact, String property) throws IOException {
         assertEquals(
                 found("<" + property + ".version>(.*)</", pomOf(".")).subList(0, 1),
@@ -74,7 +78,8 @@ class BomTest {
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "docs/guide/getting-started.md", "docs/guide/spring-boot.md"})
     void isInstalledByTheCommandOf(String page) throws IOException {
-        String modules = found("mvn -Plibrary -pl (\\S+)", Files.readString(Path.of("..", page))).get(0);
+        String modules = found("mvn -Plibrary -pl (\\S+)", Files.readString(Path.of("..", page)))
+                .get(0);
 
         assertTrue(List.of(modules.split(",")).contains(BOM), modules);
     }

@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import org.apache.pekko.pattern.StatusReply;
-import org.slf4j.LoggerFactory;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import org.uitto.LoopbackCluster;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
@@ -54,7 +54,13 @@ class LocalCommandsTest {
     record OfARead() {}
 
     private static final List<Object> REPLIES = List.of(
-            new Seen("", NOON), 1L, List.of(), StatusReply.error("no"), new Unbound(), StatusReply.success(List.of(new Element())), new OfARead());
+            new Seen("", NOON),
+            1L,
+            List.of(),
+            StatusReply.error("no"),
+            new Unbound(),
+            StatusReply.success(List.of(new Element())),
+            new OfARead());
 
     private static final class Echo extends ReplicatedBehavior<Command, String, String> {
         @Override
@@ -120,13 +126,20 @@ class LocalCommandsTest {
             EntityRef<Command> echo = leader.entityRefFor(KEY, "local");
 
             for (int number : List.of(0, 1, 2, 3, 4, 4, 5, 5)) {
-                assertEquals(REPLIES.get(number).getClass(), join(echo.ask(replyTo -> new Mirror(number, replyTo), TIMEOUT)).getClass());
+                assertEquals(
+                        REPLIES.get(number).getClass(),
+                        join(echo.ask(replyTo -> new Mirror(number, replyTo), TIMEOUT))
+                                .getClass());
             }
-            assertEquals(new OfARead(), join(echo.read(Consistency.linearizable(), replyTo -> new Mirror(6, replyTo), TIMEOUT)));
+            assertEquals(
+                    new OfARead(),
+                    join(echo.read(Consistency.linearizable(), replyTo -> new Mirror(6, replyTo), TIMEOUT)));
 
             assertEquals(
                     List.of(Unbound.class.getName(), Element.class.getName(), OfARead.class.getName()),
-                    logged.list.stream().map(event -> event.getArgumentArray()[0]).toList());
+                    logged.list.stream()
+                            .map(event -> event.getArgumentArray()[0])
+                            .toList());
         } finally {
             logger.detachAppender(logged);
         }

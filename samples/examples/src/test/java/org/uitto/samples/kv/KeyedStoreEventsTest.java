@@ -45,11 +45,16 @@ class KeyedStoreEventsTest {
             for (String value : List.of("1", "2", "3")) {
                 join(AskPattern.<KeyedStore.Command, KeyedStore.Changed>ask(
                         store, replyTo -> new KeyedStore.Put("a", value, replyTo), TIMEOUT, system.scheduler()));
-                join(raft.operations().takeSnapshot(KeyedStore.NAME, raft.operations().contacts().get(0), TIMEOUT));
+                join(raft.operations()
+                        .takeSnapshot(
+                                KeyedStore.NAME, raft.operations().contacts().get(0), TIMEOUT));
             }
 
             assertEquals(
-                    List.of(new KeyedStore.Stored("a", "1"), new KeyedStore.Stored("a", "2"), new KeyedStore.Stored("a", "3")),
+                    List.of(
+                            new KeyedStore.Stored("a", "1"),
+                            new KeyedStore.Stored("a", "2"),
+                            new KeyedStore.Stored("a", "3")),
                     join(Events.of(system)
                             .currentEvents(KeyedStore.Event.class, KeyedStore.NAME, EventOffset.NONE)
                             .map(EventEnvelope::event)

@@ -1,6 +1,5 @@
 # Sourced by .ci/run and .ci/long: installs what the tests use on Debian, and defines the steps of both scripts.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+source "$(dirname "${BASH_SOURCE[0]}")/checkout.sh"
 
 missing=()
 
@@ -51,7 +50,7 @@ command -v npm > /dev/null || missing+=(npm)
 install_missing
 
 programs=~/.cache/uitto-programs
-not_installed=()
+notes=()
 
 # Installs packages of conda-forge into a folder below $programs. Arguments: the folder's name, then the packages.
 conda_install() {
@@ -67,8 +66,8 @@ conda_install() {
     fi
     problem="micromamba has failed"
   fi
-  not_installed+=("Cannot install $* from conda-forge, because $problem. The tests that need it are skipped, which fails this script.")
-  echo "${not_installed[-1]}"
+  notes+=("Cannot install $* from conda-forge, because $problem. The tests that need it are skipped, which fails this script.")
+  echo "${notes[-1]}"
 }
 
 # The backup tests start their own S3-compatible server.
@@ -85,6 +84,8 @@ export NODE_PATH=$programs/npm/node_modules
 
 status=0
 released_jars=()
+unfinished=()
+deadline= # In seconds from the start of the script.
 touch "$work/log" "$work/results"
 
 # Waits for the earlier releases, and sets released_jars to the options that name them.
@@ -98,23 +99,53 @@ print_maven() {
   echo "\$ NODE_PATH=${NODE_PATH@Q} mvn -B$(printf ' %q' "$@" | sed 's/\\,/,/g')"
 }
 
-# Runs Maven. A failure does not stop the script; finish reports it.
+# Runs Maven until $deadline, if that is set, and prints its output. Sets is_stopped.
+run_maven() {
+  local limit=0 code=0 maven
+  : > "$work/output"
+  touch -d "@$(($(date +%s) + ${deadline:-SECONDS + 999999} - SECONDS))" "$work/deadline"
+  is_stopped=true
+  [ -z "$deadline" ] || (((limit = deadline - SECONDS) > 0)) || return 0
+  timeout -k 10 "$limit" mvn -B "$@" > "$work/output" 2>&1 &
+  maven=$!
+  tail -n +1 -f --pid="$maven" "$work/output"
+  wait "$maven" || code=$?
+  cat "$work/output" >> "$work/log"
+  if ((limit > 0 && (code == 124 || code == 137))); then
+    # The signal went to Maven's process group. The tests get 10 s to stop their nodes and delete their folders.
+    for _ in {1..10}; do
+      kill -0 -- "-$maven" 2> /dev/null || break
+      sleep 1
+    done
+    kill -KILL -- "-$maven" 2> /dev/null || true
+  else
+    is_stopped=false
+    ((code == 0)) || status=1
+  fi
+}
+
+# Runs tests, and sets unfinished to the classes that the deadline has cut off. A failed test or an unexpected skip does not
+# stop the script; finish reports it. Arguments: the classes, one on each line or none for all, then the arguments of Maven.
 run_tests() {
-  print_maven "$@"
-  mvn -B "$@" 2>&1 | tee -a "$work/log" || status=$?
-}
+  local classes=$1 includes=() class
+  shift
+  if [ -n "$classes" ]; then
+    sed 's|\.|/|g; s|$|.java|' <<< "$classes" > "$work/includes"
+    includes=(-Dsurefire.includesFile="$work/includes")
+  fi
+  print_maven "$@" ${classes:+"-Dtest=${classes//$'\n'/,}" -Dsurefire.failIfNoSpecifiedTests=false}
+  touch "$work/started"
+  run_maven "$@" "${includes[@]}"
 
-# Prints the results of Surefire's reports; see reports.awk. The arguments are conditions of find that select the reports.
-read_reports() {
-  find . -path '*/target/surefire-reports/TEST-*.xml' "$@" -exec awk -f .ci/reports.awk .ci/expected-skips {} +
-}
-
-# Adds the selected reports to the results that finish prints. A failed test or an unexpected skip fails the script.
-check_reports() {
-  read_reports "$@" > "$work/new-results"
-  cat "$work/new-results" >> "$work/results"
-  if grep -q -E '^(failed|unexpected)' "$work/new-results"; then
+  # Stopping the nodes of a test makes it fail, so later reports do not count.
+  read_reports -newer "$work/started" ! -newer "$work/deadline" | tee -a "$work/results" > "$work/new-results"
+  for class in $(awk -F '\t' '$1 ~ /^(failed|unexpected)$/ && !seen[$2]++ { print $2 }' "$work/new-results"); do
     status=1
+    notes+=("[ERROR] To repeat $class:" "$(print_maven "$@" -Dtest="$class" -Dsurefire.failIfNoSpecifiedTests=false)")
+  done
+  unfinished=()
+  if $is_stopped; then
+    mapfile -t unfinished < <(grep -v -x -F -f <(cut -f 2 "$work/new-results") <<< "$classes")
   fi
 }
 
@@ -123,16 +154,14 @@ list_classes() {
   awk -F '\t' '$1 !~ /expected$/ { printf "%7.1f s  %-10s %4d tests  %s\n", $3, $1, $4, $2 }' "$work/results" | LC_ALL=C sort -rn
 }
 
-# Prints the skipped tests, the logs of the failed tests, its arguments and the test runner's summaries, and exits.
+# Prints the skipped tests, the logs of the failed tests, the test runner's summaries, the notes and its arguments, and exits.
 finish() {
   echo
   awk -F '\t' '$1 == "expected" { print "Skipped as expected: " $2 " " $3 ": " $4 }' "$work/results"
   sed -n '/^==== Log of the failed test/,/^==== End of the log/p' "$work/log" | cut -c 1-500 | sed -n 1,1000p
   sed -n -E '/^\[ERROR\] (Failures|Errors): *$/,/Tests run: /{/Tests run: /!p}' "$work/log" | cut -c 1-500
   awk -F '\t' '$1 == "unexpected" { print "[ERROR] Skipped, but not in .ci/expected-skips: " $2 " " $3 ": " $4 }' "$work/results"
-  for line in "${not_installed[@]}" "$@"; do
-    echo "$line"
-  done
-  grep -a -E '^\[(INFO|ERROR|WARNING)\] Tests run: [0-9]+, Failures: [0-9]+, Errors: [0-9]+, Skipped: [0-9]+$' "$work/log" || true
+  grep -a -E '^\[(INFO|ERROR|WARNING)\] Tests run: [1-9][0-9]*, Failures: [0-9]+, Errors: [0-9]+, Skipped: [0-9]+$' "$work/log" || true
+  printf '%s\n' "${notes[@]}" "$@"
   exit "$status"
 }

@@ -28,6 +28,7 @@ import org.uitto.balance.ClusterNodes;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.DeploymentCheck;
 import org.uitto.internal.admin.ErasureQuery;
+import org.uitto.internal.admin.KnownNonMembership;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.admin.LeadershipEligibility;
 import org.uitto.internal.admin.LeadershipTransferOperation;
@@ -85,6 +86,7 @@ public final class Operations {
     private final BackupClusterClient backupAdapter;
     private final SplitChecks splitChecks;
     private final DeploymentCheck deployment;
+    private final KnownNonMembership nonMembership;
     private final AtomicBoolean hasBeenReady = new AtomicBoolean();
 
     Operations(
@@ -107,8 +109,9 @@ public final class Operations {
         this.messages = messages;
         this.backupAdapter = backupAdapter;
         this.deployment = new DeploymentCheck(adminClient, backupAdapter::contactsOf);
-        this.splitChecks = new SplitChecks(
-                new RemoteSplitGroups(system, adminClient, search, hosting.running(), hosting.fences()));
+        this.nonMembership = new KnownNonMembership(registry::contacts, nodes::ledGroups);
+        this.splitChecks = new SplitChecks(new RemoteSplitGroups(
+                system, adminClient, search, hosting.running(), hosting.fences(), registry.replicas()::mayBeMember));
     }
 
     /** Returns the API that lists, retries and discards durable messages. */
@@ -304,6 +307,7 @@ public final class Operations {
         ReadinessCheck check = new ReadinessCheck(
                 adminClient,
                 deployment,
+                nonMembership,
                 backupAdapter::contactsOf,
                 node -> Optional.ofNullable(settings.members().contacts().get(node))
                         .map(Contact::toString),

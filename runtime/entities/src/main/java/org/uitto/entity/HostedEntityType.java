@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.ReplicatedActor;
 import org.uitto.entity.internal.host.EntityHostParameters;
@@ -67,6 +68,8 @@ final class HostedEntityType<Command> {
     private final Map<Integer, CompletableFuture<Boolean>> planned = new HashMap<>();
 
     private GroupLayout layout = GroupLayout.of(0);
+
+    private long pollCount;
     private Consumer<GroupLayout> store = stored -> {};
 
     /** Backs off while the type is unused, because each query wakes its quiescent first group. */
@@ -168,12 +171,19 @@ final class HostedEntityType<Command> {
     /** A node that was removed while it was down still counts itself a member, so without a leader it trusts no local read. */
     private CompletionStage<GroupLayout> readIfNeeded(Participation participation) {
         GroupLayout known = layout();
-        return participation == Participation.FOLLOWING
+        return participation == Participation.FOLLOWING || skipsRead()
                 ? completedFuture(known)
                 : router.reader()
                         .read(
                                 participation == Participation.NONE ? Consistency.local() : Consistency.lease(),
                                 !known.splits().isEmpty());
+    }
+
+    /** No split waits for a node that is in no group of the type, so such types take turns, and cost no more than one. */
+    private synchronized boolean skipsRead() {
+        return ++pollCount % Math.max(1, typeCount.getAsInt()) != 0
+                && IntStream.range(0, layout.nextNumber())
+                        .noneMatch(number -> node.checks().mayBeMember(GroupLayout.nameOf(key, number)));
     }
 
     private synchronized void onLayout(GroupLayout next) {

@@ -79,12 +79,14 @@ public final class DeploymentCheck {
     /**
      * Returns whether a release is replacing all groups of this node. A majority of the voters must reply, and one must run only other types
      * and actors. That voter or this node must have a log, which no node of a new cluster has.
+     *
+     * @param own the replicas that may be members, among {@code all} of this node
      */
-    CompletionStage<Boolean> isReplacingAll(List<GroupStatus> own, Duration timeout) {
-        List<GroupId> names = own.stream()
+    CompletionStage<Boolean> isReplacingAll(List<GroupStatus> own, List<GroupStatus> all, Duration timeout) {
+        List<GroupId> names = all.stream()
                 .map(replica -> SliceOwners.firstGroupOf(replica.group()))
                 .toList();
-        boolean hasLog = own.stream().anyMatch(DeploymentCheck::hasLog);
+        boolean hasLog = all.stream().anyMatch(DeploymentCheck::hasLog);
         CompletableFuture<Boolean> hasOtherRelease = new CompletableFuture<>();
         if (!hasLog && own.stream().allMatch(replica -> partlyDeployed.contains(replica.group()))) {
             hasOtherRelease.complete(true); // The last node of the old release may be restarting.

@@ -17,6 +17,7 @@ import org.uitto.role.GroupStatus;
 final class MemberRemovalCheck {
     private final AdminClient adminClient;
     private final GroupStatus own;
+    private final KnownNonMembership known;
     private final Duration timeout;
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final AtomicInteger inFlight = new AtomicInteger(1);
@@ -24,9 +25,11 @@ final class MemberRemovalCheck {
 
     /**
      * @param own the node's own status in the group
+     * @param known receives a removal that no entry of the own log can have superseded
      * @param timeout the timeout of each request
      */
-    MemberRemovalCheck(AdminClient adminClient, GroupStatus own, Duration timeout) {
+    MemberRemovalCheck(AdminClient adminClient, GroupStatus own, KnownNonMembership known, Duration timeout) {
+        this.known = known;
         this.adminClient = adminClient;
         this.own = own;
         this.timeout = timeout;
@@ -54,7 +57,11 @@ final class MemberRemovalCheck {
 
     private void onStatus(GroupStatus other) {
         if (other.leader().isPresent() && other.configuration().isMember(other.node())) {
-            isRemoved.complete(!other.configuration().isMember(own.node()));
+            boolean isExcluded = !other.configuration().isMember(own.node());
+            if (isExcluded && !isRemoved.isDone() && other.configurationIndex() >= own.configurationIndex()) {
+                known.confirm(own);
+            }
+            isRemoved.complete(isExcluded);
         } else {
             LeaderSearch.contactsIn(other).forEach(this::ask);
         }

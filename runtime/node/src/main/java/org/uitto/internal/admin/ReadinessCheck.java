@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.log.GroupId;
@@ -36,6 +38,7 @@ import org.uitto.role.PeerStatus;
 public record ReadinessCheck(
         AdminClient adminClient,
         DeploymentCheck deployment,
+        KnownNonMembership nonMembership,
         Function<GroupId, List<String>> contacts,
         Function<NodeId, Optional<String>> configuredAddress,
         Supplier<Set<GroupId>> running,
@@ -63,31 +66,50 @@ public record ReadinessCheck(
         if (own.statuses().isEmpty() && own.unresponsive().isEmpty()) {
             return CompletableFuture.completedFuture(List.of("No replicated actor runs on this node yet."));
         }
-        List<CompletableFuture<ReplicaReadiness>> checks = own.statuses().stream()
-                .map(replica -> unlessStoppedByRelease(
-                                replica,
-                                readiness(replica)
-                                        .thenCompose(found -> isStarting && found.equals(ReplicaReadiness.READY)
-                                                ? ofRelease(replica)
-                                                        .thenCombine(
-                                                                ofViews(replica),
-                                                                (release, views) -> release.orElse(views))
-                                                : CompletableFuture.completedFuture(found)))
-                        .toCompletableFuture())
-                .toList();
         List<GroupStatus> replicas =
                 own.statuses().stream().map(ReplicaStatus::group).toList();
+        return nonMembership.survey(replicas, timeout).thenCompose(led -> of(own, replicas, led));
+    }
+
+    /** @param led the groups whose leader has just reported their members */
+    private CompletionStage<List<String>> of(NodeReplicas own, List<GroupStatus> replicas, Set<GroupId> led) {
+        Map<Boolean, List<ReplicaStatus>> byNonMembership = own.statuses().stream()
+                .collect(Collectors.partitioningBy(replica -> nonMembership.holdsFor(replica.group())));
+        List<ReplicaStatus> toCheck = byNonMembership.getOrDefault(false, List.of());
+        List<ReplicaReadiness> ignored = byNonMembership.getOrDefault(true, List.of()).stream()
+                .map(replica -> notMember(replica.group()))
+                .toList();
+        List<CompletionStage<ReplicaReadiness>> checks = toCheck.stream()
+                .map(replica -> of(replica, led.contains(replica.group().group())))
+                .toList();
+        List<GroupStatus> possiblyOwn =
+                toCheck.stream().map(ReplicaStatus::group).toList();
         // Started now, so that a node that is down costs only one timeout.
-        CompletionStage<Boolean> isReplacingAll =
-                own.unresponsive().isEmpty() && replicas.stream().allMatch(ReadinessCheck::awaitsLeader)
-                        ? deployment.isReplacingAll(replicas, timeout)
-                        : CompletableFuture.completedFuture(false);
-        return StageResults.all(checks).thenCompose(results -> {
-            return results.stream()
+        CompletionStage<Boolean> isReplacingAll = own.unresponsive().isEmpty()
+                        && !possiblyOwn.isEmpty()
+                        && possiblyOwn.stream().noneMatch(replica -> led.contains(replica.group()))
+                        && possiblyOwn.stream().allMatch(ReadinessCheck::awaitsLeader)
+                ? deployment.isReplacingAll(possiblyOwn, replicas, timeout)
+                : CompletableFuture.completedFuture(false);
+        return StageResults.all(checks).thenCompose(checked -> {
+            List<ReplicaReadiness> results =
+                    Stream.concat(checked.stream(), ignored.stream()).toList();
+            return checked.stream()
                             .allMatch(readiness -> readiness.partlyDeployed().isPresent())
                     ? isReplacingAll.thenApply(isReplacing -> reasons(own, results, isReplacing))
                     : CompletableFuture.completedFuture(reasons(own, results, false));
         });
+    }
+
+    /** @param isListed whether the leader has just listed this node as a member */
+    private CompletionStage<ReplicaReadiness> of(ReplicaStatus replica, boolean isListed) {
+        return unlessStoppedByRelease(
+                replica,
+                readiness(replica, isListed)
+                        .thenCompose(found -> isStarting && found.equals(ReplicaReadiness.READY)
+                                ? ofRelease(replica)
+                                        .thenCombine(ofViews(replica), (release, views) -> release.orElse(views))
+                                : CompletableFuture.completedFuture(found)));
     }
 
     private static boolean awaitsLeader(GroupStatus replica) {
@@ -154,14 +176,16 @@ public record ReadinessCheck(
         });
     }
 
-    private CompletionStage<ReplicaReadiness> readiness(ReplicaStatus replica) {
+    private CompletionStage<ReplicaReadiness> readiness(ReplicaStatus replica, boolean isListed) {
         GroupStatus own = replica.group();
         boolean hasLeader = hasLeader(own);
         if (own.trouble().isPresent()) {
             return obstacle(own, own.trouble().get());
         } else if (!hasLeader || !own.configuration().isMember(own.node())) {
-            CompletionStage<Boolean> isRemoved =
-                    new MemberRemovalCheck(adminClient, own, timeout).isRemoved(contacts.apply(own.group()));
+            CompletionStage<Boolean> isRemoved = isListed
+                    ? CompletableFuture.completedFuture(false)
+                    : new MemberRemovalCheck(adminClient, own, nonMembership, timeout)
+                            .isRemoved(contacts.apply(own.group()));
             return hasLeader
                     ? isRemoved.thenApply(removed -> removed ? notMember(own) : ReplicaReadiness.READY)
                     : withoutLeader(own, isRemoved);

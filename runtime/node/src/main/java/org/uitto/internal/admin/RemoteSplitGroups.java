@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.log.GroupId;
@@ -21,13 +22,15 @@ import org.uitto.role.GroupStatus;
  *
  * @param running a live view of this node's replicas
  * @param fences a live view of the slices that a recovery has forbidden these replicas to serve
+ * @param mayBeMember false for a group whose log on this node does not list it
  */
 public record RemoteSplitGroups(
         ActorSystem<?> system,
         AdminClient adminClient,
         LeaderSearch search,
         Map<GroupId, ActorRef<ReplicaInput>> running,
-        Map<GroupId, BitSet> fences) {
+        Map<GroupId, BitSet> fences,
+        Predicate<GroupId> mayBeMember) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** Returns the status of the leader; empty if none is found. */

@@ -91,6 +91,11 @@ public final class SplitChecks {
                         .orElse(Participation.NONE));
     }
 
+    /** Returns false if the log of {@code group} on this node does not list it. Sends no message. */
+    public boolean mayBeMember(String group) {
+        return groups.mayBeMember().test(new GroupId(group));
+    }
+
     /** A rejoining node remembers its last leader forever, even if it was removed before it received any entry. */
     private static boolean isFollowing(GroupStatus own) {
         return own.leader().isPresent() && own.role() != GroupStatus.Role.NEWCOMER;

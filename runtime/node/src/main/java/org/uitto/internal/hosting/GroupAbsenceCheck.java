@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.uitto.internal.admin.AdminClient;
@@ -27,13 +28,18 @@ final class GroupAbsenceCheck {
     private final Duration startTime;
     private final LongSupplier clock;
     private final Supplier<List<Contact>> contacts;
+    private final Predicate<String> cannotHaveGroup;
     private final Map<Contact, Node> nodes = new ConcurrentHashMap<>();
 
-    /** @param startTime how long a node that has just become reachable may take to start its replicas */
+    /**
+     * @param cannotHaveGroup decides for the address of a node that does not reply
+     * @param startTime how long a node that has just become reachable may take to start its replicas
+     */
     GroupAbsenceCheck(
             CensusTaker census,
             GroupId group,
             Supplier<List<Contact>> contacts,
+            Predicate<String> cannotHaveGroup,
             Duration startTime,
             LongSupplier clock) {
         this.clock = clock;
@@ -41,6 +47,7 @@ final class GroupAbsenceCheck {
         this.group = group;
         this.startTime = startTime;
         this.contacts = contacts;
+        this.cannotHaveGroup = cannotHaveGroup;
     }
 
     private Stream<Node> nodes() {
@@ -95,6 +102,9 @@ final class GroupAbsenceCheck {
             isAsking = false;
             version = wasSilent ? ClusterVersion.PENDING : acceptedVersion(node, group);
             wasSilent = !node.isResponsive();
+            if (wasSilent && cannotHaveGroup.test(contact)) {
+                version = ProtocolVersion.PRESENT; // The cluster's version applies.
+            }
             askAtNanos = clock.getAsLong() + (wasSilent ? 0 : startTime.toNanos());
         }
     }

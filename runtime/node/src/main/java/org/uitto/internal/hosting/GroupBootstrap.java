@@ -99,6 +99,7 @@ final class GroupBootstrap {
                 admin.census(),
                 group,
                 () -> needsReplies ? nodesOutside(bootstrap) : List.of(),
+                address -> environment.registry().inventory().excludes(address, group),
                 settings.bootstrapDelay(),
                 environment::nanoTime);
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,6 +41,7 @@ import org.uitto.role.internal.RoleObserver;
 final class RemovalCheck implements RoleObserver {
     private static final Duration MIN_DELAY = Duration.ofSeconds(10);
     private static final Duration MAX_DELAY = Duration.ofMinutes(1);
+    private static final long SEARCHES_PER_MAX_DELAY = MAX_DELAY.dividedBy(MIN_DELAY);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** The end and the newest configuration of a log that may be obsolete. */
@@ -51,19 +53,28 @@ final class RemovalCheck implements RoleObserver {
     private final NodeId self;
     private final boolean hostsEntities;
     private final BooleanSupplier isRunning;
+    private final Set<GroupId> kept;
     private final Consumer<Order> delete;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private volatile @Nullable Candidate candidate;
     private volatile int historyId = Lineage.NO_ID;
 
-    /** @param isRunning whether this start of the replica has not ended */
+    private int skippedCount;
+
+    /**
+     * @param isRunning whether this start of the replica has not ended
+     * @param kept the groups of this node whose leader has shown that their data may stay; shared by all checks
+     */
     RemovalCheck(
             NodeEnvironment environment,
             LeaderSearch search,
             GroupId group,
             boolean hostsEntities,
             BooleanSupplier isRunning,
+            Set<GroupId> kept,
             Consumer<Order> delete) {
+        this.kept = kept;
+        kept.remove(group);
         this.environment = environment;
         this.search = search;
         this.group = group;
@@ -87,12 +98,16 @@ final class RemovalCheck implements RoleObserver {
                 state.leader().isPresent() && !(state instanceof RoleState.Newcomer) && members.isMember(self);
         boolean hasData = log.last().index() > 0 && !log.last().equals(Tombstone.DELETED);
         candidate = hasData && !isActive ? new Candidate(log.last(), members) : null;
+        if (candidate == null && !kept.isEmpty()) {
+            kept.remove(group);
+        }
         schedule(MIN_DELAY);
     }
 
     /** The data of a halted member is left to the operator. A recovery also halts former members, which still delete theirs. */
     @Override
     public void onHalted(RoleState state, String reason, Throwable cause) {
+        kept.remove(group);
         Candidate own = candidate;
         candidate = own == null || own.members().isMember(self) ? null : own;
     }
@@ -116,7 +131,7 @@ final class RemovalCheck implements RoleObserver {
         schedule(Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY)));
         if (own != null && own.last().equals(Tombstone.DELETING)) {
             delete.accept(new Order(group, own.last(), own.members()));
-        } else if (own != null && (deletesAfterRemoval() || !own.members().isMember(self))) {
+        } else if (own != null && (deletesAfterRemoval() || (!own.members().isMember(self) && hasTurn()))) {
             search.contacts()
                     .apply(group)
                     .learn(own.members().members().values().stream()
@@ -126,6 +141,13 @@ final class RemovalCheck implements RoleObserver {
                     .thenAccept(found -> found.filter(leader -> excludes(leader.status(), own))
                             .ifPresent(leader -> checkHistory(leader, own)));
         }
+    }
+
+    /** Kept data is checked only for a later restore or recovery. Such groups take turns, because each search asks all nodes. */
+    private boolean hasTurn() {
+        boolean hasTurn = !kept.contains(group) || ++skippedCount * SEARCHES_PER_MAX_DELAY >= kept.size();
+        skippedCount = hasTurn ? 0 : skippedCount;
+        return hasTurn;
     }
 
     private boolean deletesAfterRemoval() {
@@ -157,6 +179,8 @@ final class RemovalCheck implements RoleObserver {
                         && info.term() == leader.status().term()
                         && continues(info.lineage().orElse(Lineage.UNKNOWN), own)) {
                     delete.accept(new Order(group, own.last(), leader.status().configuration()));
+                } else if (reply instanceof LeaderInfo && !hostsEntities) {
+                    kept.add(group);
                 }
                 return Behaviors.stopped();
             });

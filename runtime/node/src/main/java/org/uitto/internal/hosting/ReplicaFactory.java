@@ -45,6 +45,7 @@ import org.uitto.replicated.internal.divergence.ComparisonBudget;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.replica.Replica;
 import org.uitto.replicated.internal.replica.ReplicaSetup;
 import org.uitto.role.internal.AgreedProtocolVersion;
@@ -78,6 +79,7 @@ final class ReplicaFactory {
     private final Map<GroupId, LocalHistory> localHistories = new ConcurrentHashMap<>();
     private final Set<GroupId> awaitingStartPermit = ConcurrentHashMap.newKeySet();
     private final Map<GroupId, ReplicaDeletion.Order> deletions = new ConcurrentHashMap<>();
+    private final Set<GroupId> keptAfterRemoval = ConcurrentHashMap.newKeySet();
     private boolean isDataPrepared;
 
     ReplicaFactory(
@@ -176,11 +178,13 @@ final class ReplicaFactory {
     /**
      * Returns whether this node must query other nodes for the members of {@code group}, because it runs no replica or
      * its replica is not a member. False while the replica awaits its start permit: membership is unknown then, and a
-     * query would move it ahead of groups that clients are waiting for.
+     * query would move it ahead of groups that clients are waiting for. Also false while the registry follows the cluster, because proxies ask all its nodes.
      */
     boolean needsMemberRefresh(GroupId group) {
         GroupContacts known = localContacts.get(group);
-        if (known == null || !hosted.running().containsKey(group)) {
+        if (environment.registry().isExchanged()) {
+            return false;
+        } else if (known == null || !hosted.running().containsKey(group)) {
             return true;
         }
         return !awaitingStartPermit.contains(group)
@@ -206,7 +210,10 @@ final class ReplicaFactory {
     private List<String> memberAddresses(GroupId group, GroupContacts contacts) {
         List<String> members = contacts.all();
         if (!members.isEmpty() && contacts.isLeftOut(self)) { // Its list may be outdated, or come from the settings.
-            return Stream.concat(members.stream(), proxies.contactsOf(group).learned().stream())
+            KnownAddresses known = proxies.contactsOf(group);
+            return Stream.concat(
+                            members.stream(),
+                            (environment.registry().isExchanged() ? known.all() : known.learned()).stream())
                     .distinct()
                     .toList();
         }
@@ -362,6 +369,7 @@ final class ReplicaFactory {
                     group,
                     StateMachineDefinition.of(behavior).hostsEntities(),
                     () -> hosted.find(group, own.start()).isPresent(),
+                    keptAfterRemoval,
                     order -> {
                         deletions.put(group, order);
                         supervisor.restart(group, own.start());

@@ -47,6 +47,12 @@ public final class LocalReplicas {
         return observer == null ? 0 : observer.recoveredIndex;
     }
 
+    /** Returns false if this node has no replica of {@code group}, or one whose log does not list it. */
+    public boolean mayBeMember(GroupId group) {
+        Observer observer = observers.get(group);
+        return observer != null && observer.mayBeMember;
+    }
+
     /** Returns false if this node has replicas, and their logs show that it is no voter. */
     public boolean mayVote() {
         return observers.isEmpty() || observers.values().stream().anyMatch(observer -> observer.mayVote);
@@ -73,6 +79,7 @@ public final class LocalReplicas {
         volatile long recoveredIndex;
         volatile boolean isHalted;
         volatile boolean mayVote = true;
+        volatile boolean mayBeMember = true;
         volatile boolean mayHaveData = true;
         volatile int historyId = Lineage.NO_ID;
 
@@ -127,6 +134,7 @@ public final class LocalReplicas {
 
             Optional<Configuration> newest = log.configurationAt(log.last().index());
             mayVote = newest.filter(known -> known.isVoter(self)).isPresent();
+            mayBeMember = newest.filter(known -> known.isMember(self)).isPresent();
             summary = state instanceof RoleState.Leader
                     ? new ReplicaSummary(summary.group(), Phase.HAS_LOG, state.term(), newest)
                     : ReplicaSummary.of(summary.group(), log.last().index() == 0 ? Phase.EMPTY : Phase.HAS_LOG);

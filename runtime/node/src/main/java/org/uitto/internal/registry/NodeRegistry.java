@@ -21,6 +21,7 @@ public final class NodeRegistry {
     private final UittoSettings settings;
     private final Optional<NodeRecord> own;
     private final LocalReplicas replicas = new LocalReplicas();
+    private final GroupInventory inventory = new GroupInventory(this);
     private Optional<ActorRef> store = Optional.empty();
     /** Whether an operator has told this process to retire. It then accepts being forgotten, whereas its next start joins again. */
     private boolean isAskedToRetire;
@@ -125,6 +126,19 @@ public final class NodeRegistry {
 
     public synchronized boolean isAskedToRetire() {
         return isAskedToRetire;
+    }
+
+    /** Returns whether another node replies to the pings of this one, which thus learns the address of every new node. */
+    public boolean isExchanged() {
+        return status.stream()
+                        .flatMap(known -> known.nodes().stream())
+                        .filter(NodesStatus.Node::isResponsive)
+                        .count()
+                > 1;
+    }
+
+    public GroupInventory inventory() {
+        return inventory;
     }
 
     public boolean isLoaded() {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -56,6 +57,15 @@ public record Registry(
     /** Returns the nodes that have not been forgotten. */
     public Stream<NodeRecord> current() {
         return nodes.values().stream().filter(node -> !node.isForgotten());
+    }
+
+    /** Returns whether a bootstrap of a group with the default members needs {@code node}. */
+    boolean isInitialMember(NodeId node) {
+        return initial.nodes().isEmpty()
+                ? Optional.ofNullable(nodes.get(node))
+                        .filter(NodeRecord::isListed)
+                        .isPresent()
+                : initial.nodes().contains(node);
     }
 
     public boolean isPaused() {

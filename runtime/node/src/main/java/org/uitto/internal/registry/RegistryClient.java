@@ -20,6 +20,8 @@ import org.uitto.balance.ClusterNodes;
 import org.uitto.balance.NodesStatus;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.KnownNonMembership.LedGroup;
+import org.uitto.internal.census.NodeRequests;
 import org.uitto.internal.registry.RegistryMessage.GetReplicas;
 import org.uitto.internal.registry.RegistryMessage.NodeReport;
 import org.uitto.internal.registry.RegistryMessage.Ping;
@@ -93,18 +95,51 @@ public final class RegistryClient implements ClusterNodes {
 
     /** Returns the replicas after the group {@code after} of a node that has replied to a ping. */
     public CompletionStage<List<ReplicaSummary>> replicas(String address, Optional<GroupId> after) {
-        return admin.query(path(address), Replicas.class, replyTo -> new GetReplicas(after, replyTo), TIMEOUT)
+        return replicas(address, after, TIMEOUT);
+    }
+
+    private CompletionStage<List<ReplicaSummary>> replicas(String address, Optional<GroupId> after, Duration timeout) {
+        return admin.query(path(address), Replicas.class, replyTo -> new GetReplicas(after, replyTo), timeout)
                 .thenCompose(reply -> {
                     List<ReplicaSummary> page = reply.page();
                     return reply.hasMore()
                             ? replicas(
                                             address,
                                             Optional.of(
-                                                    page.get(page.size() - 1).group()))
+                                                    page.get(page.size() - 1).group()),
+                                            timeout)
                                     .thenApply(rest -> Stream.concat(page.stream(), rest.stream())
                                             .toList())
                             : completedFuture(page);
                 });
+    }
+
+    /** Returns the groups that a node leads; none if it does not use version 4. */
+    public CompletionStage<List<LedGroup>> ledGroups(String address, Duration timeout) {
+        if (!settings.repair().monitorsNodes()) {
+            return completedFuture(List.of());
+        }
+        return ping(address, registry.fingerprint(), timeout)
+                .thenCompose(report -> report.isEmpty()
+                        ? completedFuture(List.<ReplicaSummary>of())
+                        : replicas(address, Optional.empty(), timeout))
+                .thenApply(all -> all.stream()
+                        .flatMap(replica ->
+                                replica
+                                        .led()
+                                        .map(members -> new LedGroup(replica.group(), replica.term(), members))
+                                        .stream())
+                        .toList());
+    }
+
+    /** Returns the groups that a node stores and has not started; empty if it does not use version 7, or cannot list them all. */
+    CompletionStage<Optional<List<GroupId>>> unstartedGroups(String address) {
+        return admin.version(address, TIMEOUT)
+                .thenCompose(version -> version.orElse(0) < ProtocolVersion.SEVENTH
+                        ? completedFuture(Optional.empty())
+                        : admin.storedGroups(address, List.of(), true, TIMEOUT)
+                                .thenApply(stored -> Optional.of(stored.groups())
+                                        .filter(groups -> !stored.more() && groups.size() < NodeRequests.MAX_GROUPS)));
     }
 
     /** Updates a client's registry from one node or, if that does not reply, from all. */

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import org.uitto.balance.NodesStatus;
 import org.uitto.balance.NodesStatus.State;
 import org.uitto.format.internal.WireFormat;
+import org.uitto.internal.registry.GroupInventory.Listing;
 import org.uitto.internal.registry.RegistryMessage.Activity;
 import org.uitto.internal.registry.RegistryMessage.GetReplicas;
 import org.uitto.internal.registry.RegistryMessage.NodeReport;
@@ -57,6 +58,7 @@ public final class RegistryKryoRegistrar implements KryoRegistrar {
                 fields(Update.class, registry, WireFormat.VAR_INT.list(registrations.limits(), 1), ref));
         registrations.register(Updated.class, 679, fields(Updated.class, TEXT.optional()));
         registrations.register(GetReplicas.class, 680, fields(GetReplicas.class, GROUP.optional(), ref));
+        registrations.register(Listing.class, 770, fields(Listing.class, VAR_LONG, ids, GROUP.list(limits, 1)));
         registrations.register(Replicas.class, 681, fields(Replicas.class, replica.list(limits, 1), BOOLEAN));
     }
 }

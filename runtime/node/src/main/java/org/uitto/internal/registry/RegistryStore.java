@@ -28,7 +28,10 @@ final class RegistryStore extends LogJournalActor {
     }
 
     static Props props(NodeId node, NodeRegistry owner) {
-        Props store = Props.create(RegistryStore.class, () -> new RegistryStore(node, owner));
+        return restarting(Props.create(RegistryStore.class, () -> new RegistryStore(node, owner)));
+    }
+
+    static Props restarting(Props store) {
         return BackoffSupervisor.props(
                 BackoffOpts.onStop(store, "store", Duration.ofSeconds(1), Duration.ofSeconds(30), 0));
     }

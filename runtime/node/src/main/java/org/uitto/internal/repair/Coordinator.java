@@ -1,6 +1,8 @@
 package org.uitto.internal.repair;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -194,14 +196,11 @@ final class Coordinator {
         plan.ifPresent(found -> report(isStuck ? new Activity(State.STOPPED, lastFailure) : found.activity()));
         ToLongFunction<Step> failedIn =
                 step -> failedInRound.getOrDefault(step.move().group(), Long.MIN_VALUE);
-        execute(
-                steps.stream()
-                        .filter(step -> failedIn.applyAsLong(step) <= round - PLAN_ROUNDS)
-                        .sorted(Comparator.comparingLong(failedIn))
-                        .toList()
-                        .iterator(),
-                nodes,
-                round + PLAN_ROUNDS);
+        List<Step> due = steps.stream()
+                .filter(step -> failedIn.applyAsLong(step) <= round - PLAN_ROUNDS)
+                .sorted(Comparator.comparingLong(failedIn))
+                .toList();
+        new Execution(due, plan.map(Plan::maxMoves).orElse(1), nodes).startMoves();
     }
 
     /** Returns whether a plan for {@code planned} still holds: this node coordinates, and no node has failed, returned, become full or started to retire. */
@@ -214,35 +213,64 @@ final class Coordinator {
                 });
     }
 
-    private void execute(Iterator<Step> steps, List<NodeHealth> nodes, long lastRound) {
-        isBusy = steps.hasNext() && round <= lastRound && mayMove() && isUnchanged(nodes);
-        if (!isBusy) {
-            return;
+    /** Runs the steps of one plan. No node sends or receives more than one copy at a time. */
+    private final class Execution {
+        private final List<Step> pending;
+        private final List<Step> running = new ArrayList<>();
+        private final int maxMoves;
+        private final List<NodeHealth> nodes;
+        private final long lastRound = round + PLAN_ROUNDS;
+
+        Execution(List<Step> steps, int maxMoves, List<NodeHealth> nodes) {
+            this.pending = new ArrayList<>(steps);
+            this.maxMoves = maxMoves;
+            this.nodes = nodes;
         }
-        Step step = steps.next();
-        record(step.move().describe() + ", because " + step.reason() + ".");
-        var unused = balancing
-                .carryOut(step.move(), MOVE_TIMEOUT)
-                .exceptionally(failure -> new MoveOutcome(MoveOutcome.Result.REFUSED, failure.toString()))
-                .thenAcceptAsync(
-                        outcome -> {
-                            if (outcome.result() == MoveOutcome.Result.DONE
-                                    || outcome.result() == MoveOutcome.Result.LED_ELSEWHERE) {
-                                ActorSystem<?> system = environment.system();
-                                system.scheduler()
-                                        .scheduleOnce(
-                                                settings.interval().dividedBy(5),
-                                                () -> actor.execute(() -> execute(steps, nodes, lastRound)),
-                                                system.executionContext());
-                            } else {
-                                isBusy = false;
-                                failedInRound.put(step.move().group(), round);
-                                lastFailure = "The move of " + step.move().group() + " has not completed: "
-                                        + outcome.reason();
-                                record(lastFailure);
-                            }
-                        },
-                        actor);
+
+        void startMoves() {
+            if (round > lastRound || !mayMove() || !isUnchanged(nodes)) {
+                pending.clear();
+            }
+            for (Iterator<Step> each = pending.iterator(); each.hasNext() && running.size() < maxMoves; ) {
+                Step step = each.next();
+                if (running.stream().allMatch(other -> Collections.disjoint(other.nodes(), step.nodes()))) {
+                    each.remove();
+                    start(step);
+                }
+            }
+            isBusy = !running.isEmpty();
+        }
+
+        private void start(Step step) {
+            running.add(step);
+            record(step.move().describe() + ", because " + step.reason() + ".");
+            var unused = balancing
+                    .carryOut(step.move(), MOVE_TIMEOUT)
+                    .exceptionally(failure -> new MoveOutcome(MoveOutcome.Result.REFUSED, failure.toString()))
+                    .thenAcceptAsync(outcome -> onOutcome(step, outcome), actor);
+        }
+
+        private void onOutcome(Step step, MoveOutcome outcome) {
+            if (outcome.result() == MoveOutcome.Result.DONE || outcome.result() == MoveOutcome.Result.LED_ELSEWHERE) {
+                ActorSystem<?> system = environment.system();
+                system.scheduler()
+                        .scheduleOnce(
+                                settings.interval().dividedBy(5),
+                                () -> actor.execute(() -> finish(step)),
+                                system.executionContext());
+            } else {
+                failedInRound.put(step.move().group(), round);
+                lastFailure = "The move of " + step.move().group() + " has not completed: " + outcome.reason();
+                record(lastFailure);
+                pending.clear();
+                finish(step);
+            }
+        }
+
+        private void finish(Step step) {
+            running.remove(step);
+            startMoves();
+        }
     }
 
     private void replaceInitialMembers(List<NodeHealth> nodes) {

@@ -35,6 +35,10 @@ final class GroupSurvey {
 
     boolean mayHaveLog;
     boolean isSplitting;
+
+    /** Whether an initial member knows that no silent node has a log. */
+    boolean isNew;
+
     private long term;
 
     private GroupSurvey(GroupId id) {
@@ -50,6 +54,7 @@ final class GroupSurvey {
     }
 
     private void add(NodeId node, ReplicaSummary replica) {
+        isNew |= replica.isNew();
         isSplitting |= replica.phase() == Phase.SPLITTING;
         mayHaveLog |= replica.phase() == Phase.HAS_LOG || replica.phase() == Phase.UNAVAILABLE;
         if (replica.phase() == Phase.HAS_LOG || replica.phase() == Phase.EMPTY) {

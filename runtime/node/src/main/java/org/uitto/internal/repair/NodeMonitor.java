@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -146,6 +147,9 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
             detector.onRound();
             detector.onReport(report(registry.fingerprint()));
             pingAll(replicas);
+            if (version >= ProtocolVersion.SEVENTH) {
+                updateInventory();
+            }
             if (first().orElseThrow().node().equals(self)) {
                 coordinator.onRound();
             }
@@ -154,6 +158,16 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
         }
         NodeReport own = report(registry.fingerprint());
         registry.publish(own.status(registry.value(), own.responsive()));
+    }
+
+    private void updateInventory() {
+        registry.inventory().openIfNeeded(self, props -> environment.spawn(props, "uitto-inventory"));
+        registry.inventory()
+                .onRound(
+                        self,
+                        detector.reports().collect(Collectors.toMap(NodeReport::node, NodeReport::state)),
+                        client,
+                        actor);
     }
 
     /** A capacity check that takes longer than a round, as on a hanging disk, counts as failed. So does one of a node with a halted replica. */
@@ -317,9 +331,14 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
         Set<GroupId> listed = hosting.listed().keySet();
         return after.map(last -> hosting.running().tailMap(last)).orElse(hosting.running()).keySet().stream()
                 .filter(group -> !after.equals(Optional.of(group)))
-                .map(group -> listed.contains(group)
-                        ? registry.replicas().summaryOf(group)
-                        : ReplicaSummary.of(group, Phase.SPLITTING));
+                .map(group -> listed.contains(group) ? summaryOf(group) : ReplicaSummary.of(group, Phase.SPLITTING));
+    }
+
+    private ReplicaSummary summaryOf(GroupId group) {
+        ReplicaSummary summary = registry.replicas().summaryOf(group);
+        return summary.phase() == Phase.EMPTY && registry.inventory().excludesAll(self, group)
+                ? ReplicaSummary.ofNew(group)
+                : summary;
     }
 
     private Replicas page(Optional<GroupId> after) {

@@ -35,11 +35,24 @@ record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minRep
     /** More than one, so that a single change that cannot complete does not prevent a repair. */
     private static final int MAX_CHANGES = 2;
 
+    private static final int MAX_REPAIR_MOVES = 16;
     private static final int MAX_NAMED = 5;
 
-    record Step(Move move, String reason) {}
+    /** @param nodes those that send or receive a copy */
+    record Step(Move move, String reason, Set<NodeId> nodes) {
+        static Step of(GroupSurvey group, Move move, String reason) {
+            Set<NodeId> nodes = new TreeSet<>(move.coming().keySet());
+            group.leader.ifPresent(nodes::add);
+            return new Step(move, reason, nodes);
+        }
+    }
 
-    record Plan(Activity activity, List<Step> steps) {
+    /** @param maxMoves the number of steps that may run at once, on distinct nodes */
+    record Plan(Activity activity, List<Step> steps, int maxMoves) {
+        Plan(Activity activity, List<Step> steps) {
+            this(activity, steps, 1);
+        }
+
         static Plan none(State state, String reason) {
             return new Plan(new Activity(state, reason), List.of());
         }
@@ -53,14 +66,19 @@ record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minRep
                 !node.isResponsive() && (voters.contains(node.id()) || (node.mayVote() && !leaderless.isEmpty())));
         List<GroupId> changing =
                 groupsThat(group -> group.isChanging() && Collections.disjoint(group.voters(), silent));
-        if (silent.size() > 1) {
+        if (silent.size() > 1 && !isLimitedFailure(silent)) {
             return Plan.none(State.STOPPED, severalSilent(silent));
+        } else if (silent.size() > 1 && !keepsAllMajorities(silent)) {
+            return Plan.none(
+                    State.STOPPED,
+                    "Nodes " + named(silent)
+                            + " are silent, and not every group is known to have a majority without them. Start them or, if a majority is gone, see \"recover\".");
         } else if (changing.size() >= MAX_CHANGES) {
             return Plan.none(
                     State.WAITING,
                     "The membership changes of " + named(changing) + " have not completed. See \"members list\".");
         } else if (!silent.isEmpty()) {
-            return repair(silent.iterator().next(), leaderless);
+            return repair(silent, leaderless);
         }
         Set<NodeId> starting = nodesThat(node -> node.level() == Level.UP && voters.contains(node.id()));
         List<GroupId> busy = groupsThat(group -> group.isChanging() || group.isSplitting || group.hasLostItsLeader());
@@ -87,24 +105,59 @@ record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minRep
                 + " are silent, which may be a network partition. Start them or, if they are gone, run \"nodes retire\".";
     }
 
-    private Plan repair(NodeId silent, List<GroupId> leaderless) {
-        String cause = "node " + silent + " has been silent for " + repairAfter.toSeconds() + " s";
-        if (!nodesThat(node -> node.level() == Level.LOST).contains(silent)) {
-            return Plan.none(State.WAITING, "Nothing is moved until " + cause + ", or returns.");
+    /** Returns whether the silent nodes are fewer than a third, or in one of several zones. More suggest a partition, and copying them would overload the rest. */
+    private boolean isLimitedFailure(Set<NodeId> silent) {
+        Map<NodeId, String> zones = zones();
+        Set<String> affected =
+                silent.stream().map(node -> zones.getOrDefault(node, "")).collect(Collectors.toSet());
+        return 3 * silent.size() < nodes.size()
+                || (affected.size() == 1 && !affected.contains("") && !affected.containsAll(zones.values()));
+    }
+
+    private boolean keepsAllMajorities(Set<NodeId> silent) {
+        Set<NodeId> others = nodesThat(node -> !silent.contains(node.id()));
+        return areMembersKnown()
+                && groups.stream().allMatch(group -> group.leader.isEmpty() || group.configuration.isQuorum(others));
+    }
+
+    private Plan repair(Set<NodeId> silent, List<GroupId> leaderless) {
+        Set<NodeId> lost = nodesThat(node -> node.level() == Level.LOST && silent.contains(node.id()));
+        if (lost.isEmpty()) {
+            return Plan.none(
+                    State.WAITING,
+                    "Nothing is moved until " + silenceOf(silent)
+                            + (silent.size() == 1 ? ", or returns." : ", or return."));
         }
-        Predicate<GroupSurvey> isAffected = group -> group.voters().contains(silent);
-        List<Step> steps = steps(planner(isAffected, Set.of(silent)).planRepair(), move -> cause);
+        Predicate<GroupSurvey> isAffected = group -> !Collections.disjoint(group.voters(), lost);
+        List<Step> steps = steps(
+                planner(isAffected, lost).planRepair(),
+                move -> silenceOf(move.voters().stream().filter(lost::contains).toList()));
         if (!steps.isEmpty()) {
-            return new Plan(new Activity(State.MOVING, "Rebuilding the replicas of node " + silent + "."), steps);
+            return new Plan(
+                    new Activity(State.MOVING, "Rebuilding the replicas of " + nodesNamed(lost) + "."),
+                    steps,
+                    MAX_REPAIR_MOVES);
         }
         List<GroupId> affected = groupsThat(isAffected);
+        if (affected.isEmpty()) {
+            return Plan.none(
+                    State.STOPPED,
+                    "The groups " + named(leaderless) + " have no leader, and may need the lost " + nodesNamed(lost)
+                            + ". Start what is lost or, if a majority is gone, see \"recover\".");
+        }
         return Plan.none(
                 State.STOPPED,
-                affected.isEmpty()
-                        ? "Node " + silent + " is lost, and " + named(leaderless)
-                                + " have no leader. Start it or, if a majority is gone, see \"recover\"."
-                        : "No node can take the replicas of " + named(affected) + " from the lost node " + silent
-                                + ". Add a node that runs these groups, has uitto.auto-balance.enabled, and has free memory and disk space and no halted replica.");
+                "No node can take the replicas of " + named(affected) + " from the lost " + nodesNamed(lost)
+                        + ". Add a node that runs these groups, has uitto.auto-balance.enabled, and has free memory and disk space and no halted replica.");
+    }
+
+    private String silenceOf(Collection<NodeId> silent) {
+        return nodesNamed(silent) + (silent.size() == 1 ? " has" : " have") + " been silent for "
+                + repairAfter.toSeconds() + " s";
+    }
+
+    private static String nodesNamed(Collection<NodeId> all) {
+        return all.size() == 1 ? "node " + all.iterator().next() : "nodes " + named(all);
     }
 
     private Plan balance() {
@@ -204,7 +257,7 @@ record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minRep
             }
             Move move = group.moveTo(after, nodes, leaving);
             if (!group.isSplitting && !Collections.disjoint(move.leaving(), leaving)) {
-                steps.add(new Step(move, ""));
+                steps.add(Step.of(group, move, ""));
             }
         }
         List<GroupId> busy = groupsThat(isAffected.or(group -> group.isSplitting));
@@ -236,7 +289,7 @@ record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minRep
             GroupPlacement after = Objects.requireNonNull(planned.get(group.id));
             if (!after.voters().equals(group.voters()) && after.voters().size() == sizeOf(group.voters())) {
                 Move move = group.moveTo(after, nodes, Set.of());
-                steps.add(new Step(move, reason.apply(move)));
+                steps.add(Step.of(group, move, reason.apply(move)));
             }
         }
         return steps;
@@ -244,13 +297,13 @@ record RepairPolicy(List<NodeHealth> nodes, List<GroupSurvey> groups, int minRep
 
     /**
      * Returns whether the survey shows the members of all groups. A group without a leader may be on any silent node. If it has no log on a
-     * responsive node either, it is taken for new, unless several voters are silent.
+     * responsive node either, it is new if an initial member knows that, or if at most one voter is silent.
      */
     private boolean areMembersKnown() {
         List<GroupId> unled = groupsThat(group -> group.leader.isEmpty());
         return unled.size() < groups.size()
                 && groupsThat(GroupSurvey::hasLostItsLeader).isEmpty()
-                && (unled.isEmpty()
+                && (groupsThat(group -> group.leader.isEmpty() && !group.isNew).isEmpty()
                         || nodesThat(node -> !node.isResponsive() && node.mayVote())
                                         .size()
                                 <= 1);

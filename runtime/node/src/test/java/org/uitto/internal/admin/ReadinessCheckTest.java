@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSelection;
@@ -122,6 +123,8 @@ class ReadinessCheckTest {
         return new ReadinessCheck(
                         admin,
                         new DeploymentCheck(admin, group -> List.of()),
+                        new KnownNonMembership(
+                                List::of, (node, timeout) -> CompletableFuture.completedFuture(List.of())),
                         group -> List.of(),
                         node -> Optional.empty(),
                         () -> Set.of(GROUP),

@@ -68,7 +68,8 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
 
     private Behavior<RaftInput> begin(StartPermit permit) {
         onPermit.run();
-        return setup.withObserver(new StartPermitHolder(getContext().getSelf(), permitter, permit))
+        return setup.withObserver(new StartPermitHolder(
+                        getContext().getSelf(), permitter, permit, setup.self(), setup.configuration()))
                 .behavior();
     }
 }

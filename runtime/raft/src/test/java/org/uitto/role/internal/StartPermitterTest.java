@@ -12,6 +12,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
+import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.InMemoryLog;
@@ -23,6 +24,9 @@ class StartPermitterTest {
 
     private static final Duration TICK = Duration.ofMillis(50);
 
+    private static final NodeId MEMBER = new NodeId("a");
+
+    private NodeId self = MEMBER;
     private long nowNanos;
     private final List<Runnable> raftTasks = new ArrayList<>();
     private final List<Runnable> replicaTasks = new ArrayList<>();
@@ -52,8 +56,12 @@ class StartPermitterTest {
         }
         return replicas.stream()
                 .filter(TestInbox::hasMessages)
-                .map(raft ->
-                        new StartPermitHolder(raft.getRef(), permitter.getRef(), (StartPermit) raft.receiveMessage()))
+                .map(raft -> new StartPermitHolder(
+                        raft.getRef(),
+                        permitter.getRef(),
+                        (StartPermit) raft.receiveMessage(),
+                        self,
+                        Configuration.of(List.of(MEMBER, new NodeId("b")))))
                 .toList();
     }
 
@@ -85,6 +93,16 @@ class StartPermitterTest {
     private void change(List<StartPermitHolder> holders, RoleState before, RoleState next) {
         holders.forEach(holder -> holder.onTransition(before, Transition.to(next), new InMemoryLog()));
         permitter.selfInbox().getAllReceived().forEach(permitter::run);
+    }
+
+    @Test
+    void aNonMemberReturnsItsPermitOnceItHasLoadedItsLog() {
+        self = new NodeId("joining");
+        List<StartPermitHolder> started = request(32);
+
+        change(started, leaderless(0), leaderless(0));
+
+        assertEquals(16, request(0).size());
     }
 
     @Test

@@ -8,7 +8,6 @@ import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
 import static org.uitto.internal.repair.RepairCluster.n;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +27,7 @@ import org.uitto.balance.BalancePlan.Move;
 import org.uitto.balance.NodesStatus;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.log.GroupId;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
@@ -46,12 +43,7 @@ class NodeRegistrySimulationTest {
     }
 
     private void replace(int old, int added) {
-        MembershipChange change =
-                MembershipChange.NONE.replacing(n(old), n(added), SimulatedCluster.memberAt(n(added)));
-        assertEquals(
-                MembershipOutcome.Result.DONE,
-                cluster.join(cluster.operator().changeMembers("g0", change, Duration.ofSeconds(20)))
-                        .result());
+        cluster.replace("g0", n(old), n(added));
     }
 
     /** Both moves pass their check of the voters before either request reaches the leader. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -120,12 +121,19 @@ class NodeRetirementSimulationTest {
     /** The runbook's remedy for UittoRepairStopped. */
     @Tag("long")
     @Test
-    void retiringTheNodesOfALostZoneLetsRepairContinue() {
+    void retiringAThirdOfTheNodesLetsRepairContinue() {
         RepairCluster cluster = RepairCluster.balanced(1, 6);
-        List.of(n(2), n(5)).forEach(cluster::kill);
+        // Two of six nodes in different zones, without which every group keeps its majority.
+        NodeId other = Stream.of(n(3), n(6), n(1), n(4))
+                .filter(node -> cluster.groups.stream()
+                        .map(cluster::configuration)
+                        .noneMatch(group -> group.isVoter(n(2)) && group.isVoter(node)))
+                .findFirst()
+                .orElseThrow();
+        List.of(n(2), other).forEach(cluster::kill);
         cluster.await(() -> cluster.isIn(NodesStatus.State.STOPPED, "are silent"));
 
-        retire(cluster, n(2), n(5));
+        retire(cluster, n(2), other);
 
         cluster.await(() -> cluster.isIn(NodesStatus.State.IDLE, ""));
         cluster.verify(false);

@@ -1,5 +1,6 @@
 package org.uitto.internal.repair;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.util.ByteString;
 import org.uitto.Counter;
@@ -31,9 +33,11 @@ import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.store.SnapshotBytes;
+import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
@@ -70,6 +74,11 @@ final class RepairCluster extends SimulatedCluster {
 
     /** The number of hellos and pre-votes that replicas have sent. */
     int callCount;
+
+    int mostMovesAtOnce;
+
+    /** The nodes that have been joining two groups at once. */
+    final Set<NodeId> nodesInSeveralMoves = new HashSet<>();
 
     int failedCount;
     boolean isEnabled = true;
@@ -136,6 +145,25 @@ final class RepairCluster extends SimulatedCluster {
                     process -> groups.forEach(
                             group -> process.raft().start(ReplicatedActor.of(group.value(), Counter::new))));
         }
+    }
+
+    /** Starts a group with the given initial members on {@code hosts}, which also get a proxy for it. */
+    void startGroup(GroupId group, List<NodeId> members, List<NodeId> hosts) {
+        ReplicatedActor<?> actor = ReplicatedActor.of(group.value(), Counter::new)
+                .withInitialAddresses(
+                        members.stream().collect(Collectors.toMap(NodeId::value, SimulatedCluster::addressOf)));
+        hosts.forEach(node -> world().node(node).execute(() -> {
+            raft(node).start(actor);
+            raft(node).ref(Counter.Command.class, group.value());
+        }));
+    }
+
+    void replace(String group, NodeId old, NodeId added) {
+        MembershipChange change = MembershipChange.NONE.replacing(old, added, memberAt(added));
+        assertEquals(
+                MembershipOutcome.Result.DONE,
+                join(operator().changeMembers(group, change, Duration.ofSeconds(20)))
+                        .result());
     }
 
     void kill(NodeId node) {
@@ -300,6 +328,14 @@ final class RepairCluster extends SimulatedCluster {
         if (next.voters().size() < 3) {
             world().fail(new AssertionError(group + " has shrunk from " + before + " to " + next));
         }
+        List<Configuration> changing = committed.values().stream()
+                .filter(known -> !known.target().isEmpty())
+                .toList();
+        mostMovesAtOnce = Math.max(mostMovesAtOnce, changing.size());
+        Set<NodeId> joining = new HashSet<>();
+        changing.forEach(known -> known.target().stream()
+                .filter(node -> !known.isVoter(node) && !joining.add(node))
+                .forEach(nodesInSeveralMoves::add));
         moveCount += before != null && !before.voters().equals(next.voters()) ? 1 : 0;
     }
 }

@@ -47,8 +47,8 @@ class RepairSimulationTest {
         List<NodeId> zone = cluster.zoneOf(lost).equals("z2") ? List.of(n(3), n(6)) : List.of(n(2), n(5));
         zone.forEach(cluster::kill);
         cluster.run(40);
-        assertTrue(cluster.isIn(State.STOPPED, zone + " are silent"), cluster.status()::toString);
-        assertEquals(2, cluster.moveCount);
+        cluster.awaitBalanced();
+        assertEquals(6, cluster.moveCount);
         cluster.verify(false);
     }
 

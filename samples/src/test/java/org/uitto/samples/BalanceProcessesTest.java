@@ -217,7 +217,11 @@ class BalanceProcessesTest {
                 assertFalse(repaired.out().contains("if zone"), repaired::toString);
                 cluster.kill("e");
                 cluster.kill("f");
-                awaitNodes(cluster, out -> out.contains("is stopped. Nodes [e, f] are silent"));
+                awaitNodes(
+                        cluster,
+                        out -> out.contains("is idle")
+                                && out.contains("Node e is forgotten")
+                                && out.contains("Node f is forgotten"));
                 deposits.awaitMore(200);
                 joined(load.stop());
 

@@ -70,6 +70,17 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
                 : requests.clusterName(address, timeout).thenApply(Optional::of);
     }
 
+    /** Returns the groups that a node stores and has not started; empty if it cannot list them all. It must use protocol version 5. Fails without a reply. */
+    public CompletionStage<Optional<List<GroupId>>> unstartedGroups(String address, Duration timeout) {
+        return requests.storedGroups(address, List.of(), true, timeout)
+                .thenApply(stored ->
+                        Optional.of(stored).filter(CensusTaker::isComplete).map(Groups::groups));
+    }
+
+    private static boolean isComplete(Groups stored) {
+        return !stored.more() && stored.groups().size() < NodeRequests.MAX_GROUPS;
+    }
+
     /** A node that has started no group reads its version only when it is first asked. The request to its journal depends on that version. */
     private CompletionStage<Groups> directory(String address, CensusScope scope, Duration timeout) {
         Predicate<Groups> isFinal = directory -> !scope.readsJournals()
@@ -141,8 +152,6 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
         return requests.storedGroups(node.address(), List.of(), true, timeout)
                 .thenCompose(stored -> requests.directory(node.address(), timeout)
                         .thenApply(directory -> {
-                            boolean isComplete =
-                                    !stored.more() && stored.groups().size() < NodeRequests.MAX_GROUPS;
                             SortedSet<GroupId> started = new TreeSet<>(node.started());
                             started.addAll(directory.groups());
                             NodeCensus listed = new NodeCensus(
@@ -150,7 +159,9 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
                                     node.version(),
                                     started,
                                     node.copies(),
-                                    isComplete ? GroupCopy.ABSENT : GroupCopy.unknown(Uncertainty.JOURNAL_CANNOT_LIST));
+                                    isComplete(stored)
+                                            ? GroupCopy.ABSENT
+                                            : GroupCopy.unknown(Uncertainty.JOURNAL_CANNOT_LIST));
                             return with(
                                     with(listed, started, GroupCopy.unknown(Uncertainty.NODE_STARTING)),
                                     stored.groups(),

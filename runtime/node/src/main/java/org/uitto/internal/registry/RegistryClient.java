@@ -21,7 +21,6 @@ import org.uitto.balance.NodesStatus;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.KnownNonMembership.LedGroup;
-import org.uitto.internal.census.NodeRequests;
 import org.uitto.internal.registry.RegistryMessage.GetReplicas;
 import org.uitto.internal.registry.RegistryMessage.NodeReport;
 import org.uitto.internal.registry.RegistryMessage.Ping;
@@ -137,9 +136,7 @@ public final class RegistryClient implements ClusterNodes {
         return admin.version(address, TIMEOUT)
                 .thenCompose(version -> version.orElse(0) < ProtocolVersion.SEVENTH
                         ? completedFuture(Optional.empty())
-                        : admin.storedGroups(address, List.of(), true, TIMEOUT)
-                                .thenApply(stored -> Optional.of(stored.groups())
-                                        .filter(groups -> !stored.more() && groups.size() < NodeRequests.MAX_GROUPS)));
+                        : admin.census().unstartedGroups(address, TIMEOUT));
     }
 
     /** Updates a client's registry from one node or, if that does not reply, from all. */

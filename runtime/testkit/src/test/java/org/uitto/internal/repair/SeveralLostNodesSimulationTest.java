@@ -71,7 +71,7 @@ class SeveralLostNodesSimulationTest {
         retire(cluster, n(3), n(4));
 
         cluster.await(() -> cluster.configuration(added).isVoter(n(5)));
-cluster.verify(true); // The commands to the waiting group have timed out.
+        cluster.verify(true); // The commands to the waiting group have timed out.
     }
 
     @Tag("thorough")

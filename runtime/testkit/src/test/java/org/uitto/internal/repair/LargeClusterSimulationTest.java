@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -130,8 +131,8 @@ class LargeClusterSimulationTest {
                         .toSeconds() + " s after repair-after");
         assertTrue(cluster.mostMovesAtOnce > 1);
         assertEquals(Set.of(), cluster.nodesInSeveralMoves);
-        cluster.await(
-                () -> cluster.up().stream().allMatch(node -> readiness.get(node).isReady()));
+        cluster.await(() -> cluster.up().stream()
+                .allMatch(node -> Objects.requireNonNull(readiness.get(node)).isReady()));
     }
 
     @Tag("thorough")

@@ -108,7 +108,7 @@ class SeveralLostNodesSimulationTest {
 
         assertEquals(Optional.empty(), cluster.leaderOf(hidden));
         String refusal = assertThrows(CompletionException.class, () -> retire(cluster, n(4), n(5)))
-                .getMessage();
+                .toString();
         assertTrue(refusal.contains("hidden] have no leader"), refusal);
     }
 

@@ -29,6 +29,9 @@ final class Notebook extends ReplicatedBehavior<Notebook.Command, Notebook.Writt
     /** After this line the notebook has a timer. */
     static final String REMIND = "remind";
 
+    /** With this line too, the interval of that timer is 30 s instead of a day. */
+    static final String OFTEN = "often";
+
     /** The event of this line holds a {@link Bookmark}. */
     static final String BOOKMARK = "bookmark";
 
@@ -162,7 +165,11 @@ final class Notebook extends ReplicatedBehavior<Notebook.Command, Notebook.Writt
     @Override
     protected Timers<Command> timers(Lines state) {
         return state.all().contains(REMIND)
-                ? Timers.<Command>none().every("reminder", Duration.ofDays(1), new Write("reminded", ignore))
+                ? Timers.<Command>none()
+                        .every(
+                                "reminder",
+                                state.all().contains(OFTEN) ? Duration.ofSeconds(30) : Duration.ofDays(1),
+                                new Write("reminded", ignore))
                 : Timers.none();
     }
 }

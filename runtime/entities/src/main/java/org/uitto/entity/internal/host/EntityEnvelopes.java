@@ -17,6 +17,7 @@ import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.internal.idempotency.KeyTask;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Route;
+import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * Describes the commands, events and states of a group of entities.
@@ -53,7 +54,7 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
                 messageIn(command),
                 command instanceof ActivationCommand<?> own ? own.actor() : null,
                 command instanceof EntityCommand.Erase,
-                dropBy(command));
+                dropReasonOf(command).message());
     }
 
     @Override
@@ -61,18 +62,12 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
         return messageIn(command);
     }
 
-    private static @Nullable StashDrop dropBy(Object command) {
-        if (command instanceof EntityCommand.Delete || command instanceof EntityCommand.ForgetImport) {
-            return new StashDrop(StashDrop.ALL, Activations.DELETED.message());
-        } else if (!(command instanceof ActivationCommand<?> own)) {
-            return null;
-        } else if (own.message() instanceof ActivationCommand.Drop drop) {
-            return new StashDrop(drop.stashed().number(), drop.reason().message());
-        } else {
-            return own.message() == ActivationCommand.Step.STOP
-                    ? new StashDrop(StashDrop.ALL, Activations.STOPPED.message())
-                    : null;
+    /** Only selects a text. The events of a command decide whether it drops anything. */
+    private static Rejection dropReasonOf(Object command) {
+        if (!(command instanceof ActivationCommand<?> own)) {
+            return Activations.DELETED;
         }
+        return own.message() instanceof ActivationCommand.Drop drop ? drop.reason() : Activations.STOPPED;
     }
 
     @Override
@@ -95,9 +90,12 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
 
     private static @Nullable StashChange stashChangeOf(EntityEvent event) {
         if (event instanceof EntityEvent.Stashed stashed) {
-            return new StashChange(stashed.number(), true);
+            return new StashChange(stashed.number(), StashChange.Kind.ADDED);
+        } else if (event instanceof EntityEvent.Unstashed removed) {
+            return new StashChange(
+                    removed.number(), removed.isDropped() ? StashChange.Kind.DROPPED : StashChange.Kind.HANDLED);
         }
-        return event instanceof EntityEvent.Unstashed removed ? new StashChange(removed.number(), false) : null;
+        return event instanceof EntityEvent.Deleted ? new StashChange(StashChange.ALL, StashChange.Kind.DROPPED) : null;
     }
 
     private static Impact impactOf(EntityEvent event) {

@@ -7,13 +7,13 @@ import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.ImportedState;
 import org.uitto.entity.internal.rebuild.HistoryEntry.Source;
 import org.uitto.entity.internal.storage.EntityRecord;
-import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
@@ -136,10 +136,13 @@ final class EntityReplay<Command> {
         return life == null ? null : codec.rest(runner.toSnapshot(life.state()));
     }
 
-    /** Returns the timer deadlines of the state. A timer that is among the {@code running} ones keeps its deadline. */
-    long[] times(long[] running, long nowMillis) {
-        return life == null
-                ? EntityRecord.NO_TIMERS
-                : new NestedBehaviorTimers<>(runner::timers).after(life.state(), running, life.state(), nowMillis);
+    /** Returns the timers of the record that this state replaces. */
+    ReplacedTimers<Command> timersOf(@Nullable EntityRecord replaced) {
+        return ReplacedTimers.of(replaced, runner, codec);
+    }
+
+    /** Returns the timers that the state declares. */
+    Timers<Command> timers() {
+        return life == null ? Timers.none() : runner.timers(life.state());
     }
 }

@@ -237,10 +237,10 @@ public final class RebuildHandler<Command> {
                     Reply.of(record == null ? Status.ABSENT : Status.REMOVED, ""),
                     record != null || context.isDisputed().getAsBoolean() ? events : List.of());
         }
-        long[] running = runningTimes(record);
-        long[] times = replay.times(running, context.clock().getAsLong());
+        ReplacedTimers<Command> timers = replay.timersOf(record);
+        long[] times = timers.afterRebuild(replay.timers(), context.clock().getAsLong());
         // An event that a timer persists would end the import.
-        if (times.length > 0 && (running.length > 0 || !replay.isImportRunning())) {
+        if (times.length > 0 && (timers.running().length > 0 || !replay.isImportRunning())) {
             events.add(EntityRecord.timersSet(id, times));
         } else if (times.length > 0 && !hasLoggedRunningImport) {
             hasLoggedRunningImport = true;
@@ -254,17 +254,5 @@ public final class RebuildHandler<Command> {
                 && !(record instanceof FailedEntityRecord)
                 && record.hasStateOf(new EntityRecord(state), codec);
         return new Outcome(Reply.of(isSame ? Status.UNCHANGED : Status.CHANGED, ""), events);
-    }
-
-    /** Returns the timer deadlines of an entity, including those that are suspended because it has failed. */
-    static long[] runningTimes(@Nullable EntityRecord record) {
-        if (record instanceof FailedEntityRecord failed) {
-            var last = failed.pending().findLast(event -> event instanceof EntityEvent.TimersSet);
-            return last.isEmpty()
-                    ? EntityRecord.NO_TIMERS
-                    : ((EntityEvent.TimersSet) last.get())
-                            .times().stream().mapToLong(Long::longValue).toArray();
-        }
-        return EntityRecord.timesOf(record);
     }
 }

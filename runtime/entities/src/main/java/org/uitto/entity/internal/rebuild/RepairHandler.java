@@ -25,7 +25,6 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.entity.internal.storage.ImportOffset;
-import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -166,14 +165,10 @@ public final class RepairHandler<Command> {
                 runner.stateClass().isInstance(state),
                 "the state must be a " + runner.stateClass().getName());
         require(!runner.isDeleted(state), "this state counts as deleted. Use --delete");
-        long[] times = new NestedBehaviorTimers<>(runner::timers)
-                .after(
-                        state,
-                        RebuildHandler.runningTimes(record),
-                        state,
-                        context.clock().getAsLong());
+        ReplacedTimers<Command> timers = ReplacedTimers.of(record, runner, codec);
+        long[] times = timers.afterRepair(runner.timers(state), context.clock().getAsLong());
         require(
-                !isImportOpen || times.length == 0 || RebuildHandler.runningTimes(record).length > 0,
+                !isImportOpen || times.length == 0 || timers.running().length > 0,
                 "it has only imported events, and this state would start its first timer, whose event would end the import."
                         + " Call EntityImport.finish() first; if you have, correct the entity with a command");
         EntityEvent replaced = RebuiltState.event(id, lastSequenceNr(record), serialized);

@@ -17,7 +17,7 @@ public interface EntityAddressing {
     EntityAddressing NONE = new EntityAddressing() {};
 
     default Address addressOf(Object command) {
-        return new Address(null, 0, command, null, false, null);
+        return new Address(null, 0, command, null, false, "");
     }
 
     /** Returns only the message of {@link #addressOf}, which costs less. */
@@ -60,7 +60,7 @@ public interface EntityAddressing {
      * @param entityId the only entity that it reads or changes; null if there is no such single one
      * @param message what it passes to the handler of the entity, or else the command itself
      * @param activation the activation that has sent it to itself, if any. Nothing would send such a command again after a rejection
-     * @param drop what it removes from the entity's stash unhandled, if anything
+     * @param dropReason the explanation for a sender, if its events should drop a stashed message
      */
     record Address(
             @Nullable String entityId,
@@ -68,7 +68,7 @@ public interface EntityAddressing {
             Object message,
             @Nullable Object activation,
             boolean isErasure,
-            @Nullable StashDrop drop) {
+            String dropReason) {
         /** Returns the entity id, as rows and messages store it: empty for none. */
         public String id() {
             return entityId == null ? "" : entityId;
@@ -99,12 +99,15 @@ public interface EntityAddressing {
      */
     record Placement(String name, Optional<Slices> slices, boolean hasHandover, Supplier<List<Route>> routes) {}
 
-    /** The addition or removal of the stashed command with {@code number}. */
-    record StashChange(long number, boolean isAdded) {}
-
-    /** The unhandled removal of the stashed command with {@code number}, or of {@link #ALL}. */
-    record StashDrop(long number, String reason) {
+    /** What an event does to the stashed command with {@code number}, or to {@link #ALL}. */
+    record StashChange(long number, Kind kind) {
         public static final long ALL = -1;
+
+        public enum Kind {
+            ADDED,
+            HANDLED,
+            DROPPED
+        }
     }
 
     /** The event that removes a command from a stash, and that command; null if it has left already. */

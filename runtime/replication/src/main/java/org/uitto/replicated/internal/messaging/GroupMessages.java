@@ -139,7 +139,8 @@ public final class GroupMessages {
         MessageTable table = received == null ? tableOf(state) : received.table;
         Decision<Object, Object> decision = received == null ? own : own.withGrowth(Decision.EXEMPT);
         if (!address.isErasure()) {
-            leader().stashes.follow(table, own.events(), received == null ? null : received.message);
+            leader().stashes
+                    .follow(table, own.events(), received == null ? null : received.message, address.dropReason());
         } else {
             leader().eraser.erase(table, address.id(), address.slice());
         }
@@ -163,7 +164,7 @@ public final class GroupMessages {
 
     private boolean leavesStash(Object event) {
         EntityAddressing.StashChange change = entities.subjectOf(event).stashChange();
-        return change != null && !change.isAdded();
+        return change != null && change.kind() != EntityAddressing.StashChange.Kind.ADDED;
     }
 
     /** Serves a read that concerns the messages; returns null for any other. */
@@ -195,14 +196,9 @@ public final class GroupMessages {
         return Decision.of(state, List.of(new Step.Reply(replyTo.unsafeUpcast(), message)));
     }
 
-    /** Returns the command that must precede an erasure, or the drop of stashed messages; null if there is none. */
+    /** Returns the command that must precede an erasure; null if there is none. */
     public @Nullable Object prerequisite(Object state, Address address) {
-        if (address.isErasure()) {
-            return leader().eraser.before(tableOf(state), address.id());
-        }
-        return address.drop() == null || StoredValues.rowsOf(state).isEmpty()
-                ? null
-                : leader().stashes.before(tableOf(state), address.id(), address.drop());
+        return address.isErasure() ? leader().eraser.before(tableOf(state), address.id()) : null;
     }
 
     @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.

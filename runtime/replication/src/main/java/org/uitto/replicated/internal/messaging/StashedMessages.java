@@ -3,12 +3,13 @@ package org.uitto.replicated.internal.messaging;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.EntityAddressing.StashChange;
+import org.uitto.replicated.internal.machine.PrerequisiteException;
 import org.uitto.store.internal.rows.Row;
 import org.uitto.store.internal.rows.RowKey;
 
@@ -42,35 +43,37 @@ final class StashedMessages {
      * Follows what the events of one command do to a stash.
      *
      * @param handled the message that the command handles, if any, with its number in the inbox
+     * @throws PrerequisiteException if they would drop messages, which must return first
      */
-    void follow(MessageTable table, List<Object> events, @Nullable Message handled) {
+    void follow(MessageTable table, List<Object> events, @Nullable Message handled, String dropReason) {
         for (Object event : events) {
             EntityAddressing.Subject subject = context.entities.subjectOf(event);
-            EntityAddressing.StashChange change = subject.stashChange();
+            StashChange change = subject.stashChange();
             if (change == null) {
+                continue;
+            } else if (change.kind() == StashChange.Kind.DROPPED) {
+                requireReturned(table, subject.entityId(), change.number(), dropReason);
                 continue;
             }
             RowKey key = table.key(MessageTable.STASHED, subject.entityId(), change.number());
-            if (change.isAdded() && handled != null) {
+            byte[] row = table.remove(key); // For an addition, only a row that has lost its command; see onReturn.
+            if (row != null) {
+                dispatcher.onUnstashed(Message.ofBytes(row));
+            }
+            if (change.kind() == StashChange.Kind.ADDED && handled != null) {
                 // An entry may be too small for two copies of the payload, but a leader of release 0.4 needs it in the
                 // row.
                 Message copy = context.machine.hasFifthVersion() ? handled.withPayload(new byte[0]) : handled;
                 table.add(key, copy.toBytes());
                 dispatcher.onStashed(handled);
-            } else if (!change.isAdded()) {
-                byte[] row = table.remove(key);
-                if (row != null) {
-                    dispatcher.onUnstashed(Message.ofBytes(row));
-                }
             }
         }
     }
 
-    /** Returns the command that makes the messages of {@code drop} return first; null if it concerns none. */
-    MessagingContext.@Nullable Task before(MessageTable table, String id, EntityAddressing.StashDrop drop) {
-        boolean isAll = drop.number() == EntityAddressing.StashDrop.ALL;
-        if (!isAll && table.get(table.key(MessageTable.STASHED, id, drop.number())) == null) {
-            return null;
+    private void requireReturned(MessageTable table, String id, long dropped, String reason) {
+        boolean isAll = dropped == StashChange.ALL;
+        if (!isAll && table.get(table.key(MessageTable.STASHED, id, dropped)) == null) {
+            return;
         }
         List<Return> returns = new ArrayList<>();
         Set<Message.Party> senders = new HashSet<>();
@@ -79,14 +82,15 @@ final class StashedMessages {
             Message.Party sender = Message.ofBytes(row.value()).sender();
             if (senders.contains(sender)) {
                 returns.add(new Return(id, number, null));
-            } else if (isAll || number == drop.number()) {
+            } else if (isAll || number == dropped) {
                 senders.add(sender);
-                returns.add(new Return(id, number, "The receiver stashed it. " + drop.reason()));
+                returns.add(new Return(id, number, "The receiver stashed it. " + reason));
             }
         }
-        return returns.isEmpty()
-                ? null
-                : new MessagingContext.Task(id, latest -> returns.forEach(context.mailboxes::addFirst));
+        if (!returns.isEmpty()) {
+            throw new PrerequisiteException(
+                    new MessagingContext.Task(id, latest -> returns.forEach(context.mailboxes::addFirst)));
+        }
     }
 
     /** Repeats a step before any other command of its entity. It fits into an entry unless the limit was lowered after the message was sent. */
@@ -111,8 +115,16 @@ final class StashedMessages {
         EntityAddressing.StashRemoval removal =
                 context.entities.removalFromStash(state, step.entityId(), step.stashNumber());
         if (message.payload().length == 0) {
-            message = message.withPayload(
-                    Objects.requireNonNull(removal.command()).toBytes());
+            if (removal.command() == null) { // Release 0.6 left the row when an operator deleted its entity.
+                LOG.warn(
+                        "Group {} has lost a durable message from {} to {}, when Uitto 0.6 deleted that entity for an operator."
+                                + " Check whether it must be sent again.",
+                        context.group(),
+                        message.sender(),
+                        step.entityId());
+                return List.of();
+            }
+            message = message.withPayload(removal.command().toBytes());
         }
         table.add(table.key(MessageTable.INBOX, message.number()), message.toBytes());
         dispatcher.onReturned(message, step.error());

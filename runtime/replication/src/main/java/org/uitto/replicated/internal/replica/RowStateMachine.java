@@ -119,7 +119,7 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
         return events.isEmpty() ? state : rewrap(state, machine.apply(unwrap(state), events));
     }
 
-    /** An erasure waits for the entity's messages and keys, and the drop of a stash for the return of its messages. A message waits for the same as any command of its receiver. */
+    /** An erasure waits for the entity's messages and keys. A message waits for the same as any command of its receiver. */
     @Override
     public @Nullable Object prerequisite(Object state, Object command) {
         if (command instanceof KeyTask || GroupMessages.isRequest(command)) {

@@ -17,6 +17,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.PrerequisiteException;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
@@ -142,6 +143,8 @@ final class CommandProposer<Command, Event, State> {
                 return false;
             }
             return true;
+        } catch (PrerequisiteException e) {
+            return postpone(queued, e.prerequisite());
         } catch (TemporaryRejectionException e) {
             reject(queued, Rejection.of(String.valueOf(e.getMessage())), true);
             return true;
@@ -178,7 +181,10 @@ final class CommandProposer<Command, Event, State> {
 
     /** Returns a command to its mailbox, behind its prerequisite, if it has one. */
     private boolean postpone(QueuedCommand<Command> queued) {
-        Command prerequisite = machine.prerequisite(speculative, queued.command);
+        return postpone(queued, machine.prerequisite(speculative, queued.command));
+    }
+
+    private boolean postpone(QueuedCommand<Command> queued, @Nullable Command prerequisite) {
         if (prerequisite != null) {
             mailboxes.enqueue(queued, true);
             mailboxes.addFirst(prerequisite);

@@ -10,6 +10,7 @@ import static org.uitto.replicated.internal.messaging.PeerCluster.TIMEOUT;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -172,7 +173,7 @@ class DurableMessagesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"stop", "open", "delete"})
+    @ValueSource(strings = {"stop", "open", "delete", "operator"})
     void aMessageThatTheStashDropsIsRetried(String action) {
         cluster.startAll();
         control("A/r", "close");
@@ -186,11 +187,52 @@ class DurableMessagesTest {
                     .ref()
                     .tell(new EntityCommand.Delete<>(
                             "r", cluster.system().system().ignoreRef()));
+        } else if (action.equals("operator")) {
+            repair(Optional.empty());
         } else {
             control("A/r", action);
         }
         runFor(1);
         control("A/r", "open");
+
+        assertReceived("solo", "A/r", "1", "2");
+        cluster.awaitDelivery();
+    }
+
+    /** Repairs the entity "A/r", or deletes it if there is no JSON. */
+    private void repair(Optional<String> json) {
+        var repairs = cluster.type("A").repairs();
+        cluster.join(repairs.repair("r", json, Optional.empty())
+                .thenCompose(preview -> repairs.repair("r", json, Optional.of(preview.code()))));
+    }
+
+    @Test
+    void anEntityThatAnOperatorHasDeletedWithItsStashCanBeDeletedAgain() {
+        cluster.startAll();
+        control("A/r", "close");
+        send("solo", "A/r", "1", "2");
+        send("B/s", "A/r", "3");
+        runFor(1);
+
+        repair(Optional.empty());
+        assertReceived("solo", "A/r", "1", "2");
+        assertReceived("B/s", "A/r", "3");
+        cluster.type("A")
+                .ref()
+                .tell(new EntityCommand.Delete<>("r", cluster.system().system().ignoreRef()));
+
+        assertReceived("solo", "A/r");
+        cluster.awaitDelivery();
+    }
+
+    @Test
+    void aRepairedStateGetsTheStashedMessages() {
+        cluster.startAll();
+        control("A/r", "close");
+        send("solo", "A/r", "1", "2");
+        runFor(1);
+
+        repair(Optional.of("{\"all\":[],\"isClosed\":false}"));
 
         assertReceived("solo", "A/r", "1", "2");
         cluster.awaitDelivery();

@@ -180,6 +180,9 @@ record Cart(
             return none;
         }
         Command ring = release.command(Action.of(Kind.RING, alarm), observer);
+        if (alarm < 0) { // Only a repair sets it. The interval changes under one key.
+            return none.every("repaired", Duration.ofMillis(-alarm), ring);
+        }
         return program.has(Feature.PERIODIC_TIMERS)
                 ? none.every(alarm, Duration.ofMillis(400), ring)
                 : none.at("alarm", Instant.ofEpochMilli(alarm), ring);

@@ -43,7 +43,7 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         /** Commands, replies and messages have more than half of their maximum size. */
         LARGE_VALUES(0.15),
         DELETABLE(0.4),
-        /** The client calls {@code EntityRef.delete}. */
+        /** The client calls {@code EntityRef.delete}, or deletes an entity as an operator. */
         DELETE(0.2),
         STOP(0.15),
         STASH(0.5),

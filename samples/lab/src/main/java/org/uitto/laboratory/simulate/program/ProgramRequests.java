@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -77,7 +78,11 @@ final class ProgramRequests {
     void sendAny(EntityProcess sender, String entityId) {
         if (program.has(Feature.DELETE) && random.chance(0.04)) {
             deleted.add(entityId);
-            entity(sender, entityId).delete(TIMEOUT);
+            if (random.chance(0.5)) {
+                entity(sender, entityId).delete(TIMEOUT);
+            } else { // It is refused if the entity changes after the preview, which a paused one does not.
+                RepairChecker.previewAndCommit(sender.entities().repairs(), entityId, Optional.empty());
+            }
             return;
         }
         if (program.has(Feature.FAILING_VIEW) && random.chance(0.04)) {

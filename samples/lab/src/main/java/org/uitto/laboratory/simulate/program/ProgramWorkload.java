@@ -331,6 +331,9 @@ public final class ProgramWorkload implements Workload {
                 RepairChecker repairs = new RepairChecker(cluster, id, model);
                 repairs.check(expected -> checkRepaired(id, expected, states));
                 if (id.equals(client.entityIds.get(0))) {
+                    if (program.has(Feature.DURABLE_TIMERS)) {
+                        repairs.checkTimer(expected -> checkRepaired(id, expected, states));
+                    }
                     client.deleted.add(id);
                     repairs.delete(expected -> checkRepaired(id, expected, states));
                 }

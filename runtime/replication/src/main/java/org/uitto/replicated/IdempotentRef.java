@@ -18,6 +18,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.replicated.internal.effect.CommandDescription;
+import org.uitto.replicated.internal.effect.KeyedAttempt;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /**
@@ -72,10 +73,11 @@ public final class IdempotentRef<Command> implements AskableRef<Command>, Intern
     @Override
     public void tell(Command command) {
         Objects.requireNonNull(command, "command");
+        Object compared = KeyedAttempt.standInFor(command);
         target.tell(new KeyedCommand.Described(
                 key,
-                fingerprint.orElseGet(() -> StructuralChecksum.ofCommand(command)),
-                CommandDescription.of(KryoCodec.get(system), command, fingerprint.isPresent()),
+                fingerprint.orElseGet(() -> StructuralChecksum.ofCommand(compared)),
+                CommandDescription.of(KryoCodec.get(system), compared, fingerprint.isPresent()),
                 command));
     }
 

@@ -1,14 +1,40 @@
 package org.uitto.replicated;
 
+import java.util.Arrays;
+import org.apache.pekko.annotation.InternalApi;
+
 /**
  * The failure of a command. An {@code ask} of a replicated actor fails with one of the subclasses, which indicates
  * whether the command may have taken effect.
  */
-public abstract sealed class ReplicationException extends RuntimeException {
+public abstract sealed class ReplicationException extends RuntimeException implements Cloneable {
     private static final long serialVersionUID = 1;
 
     private ReplicationException(String message) {
-        super(message, null, false, false); // Created far from the cause, so a stack trace would be useless overhead.
+        super(message, null, false, true);
+    }
+
+    /** Records nothing, because the exception is created far from the cause. A blocking call throws it with the stack trace of its caller. */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
+    }
+
+    /**
+     * Returns a copy with the stack trace of this thread, because several calls may fail with one instance. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public final ReplicationException withCaller() {
+        try {
+            ReplicationException copy = (ReplicationException) clone();
+            StackTraceElement[] frames = new Throwable().getStackTrace();
+            copy.setStackTrace(Arrays.copyOfRange(frames, Math.min(1, frames.length), frames.length));
+            return copy;
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Returns whether the command had no effect and never will, so that it is safe to retry. */

@@ -1,6 +1,7 @@
 package org.uitto.entity.records;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -95,7 +96,8 @@ public final class BlockingRecords<T> {
             while (!result.isDone()) {
                 Runnable next = callbacks.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
                 if (next == null) {
-                    throw RecordCall.timedOut(records.typeKey, records.options.timeout());
+                    throw RecordCall.timedOut(records.typeKey, records.options.timeout())
+                            .withCaller();
                 }
                 next.run();
             }
@@ -103,11 +105,25 @@ public final class BlockingRecords<T> {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ReplicationException.UnknownOutcome("A call to the records of " + records.typeKey.name()
-                    + " was interrupted. A write may still take effect.");
+                            + " was interrupted. A write may still take effect.")
+                    .withCaller();
         } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            throw withCaller(e.getCause() instanceof RuntimeException cause ? cause : e);
         } finally {
             result.cancel(false); // Lets the next update of the record start.
         }
+    }
+
+    /** Makes a failure show the calling method, unless it was thrown on this thread. */
+    private static RuntimeException withCaller(RuntimeException failure) {
+        if (Arrays.stream(failure.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals(BlockingRecords.class.getName()))) {
+            return failure;
+        } else if (failure instanceof ReplicationException own) {
+            return own.withCaller();
+        } else if (failure.getSuppressed().length == 0) { // The application may throw one instance many times.
+            failure.addSuppressed(new Exception("The blocking call that failed"));
+        }
+        return failure;
     }
 }

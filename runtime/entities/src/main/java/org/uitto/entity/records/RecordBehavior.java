@@ -12,6 +12,10 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.uitto.entity.Deletable;
 import org.uitto.entity.EntityContext;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.records.KeyedUpdate.Commit;
+import org.uitto.entity.records.KeyedUpdate.Committed;
+import org.uitto.entity.records.KeyedUpdate.Lookup;
+import org.uitto.entity.records.KeyedUpdate.Pending;
 import org.uitto.entity.records.RecordCommand.CopyDiffers;
 import org.uitto.entity.records.RecordCommand.Create;
 import org.uitto.entity.records.RecordCommand.Current;
@@ -19,6 +23,7 @@ import org.uitto.entity.records.RecordCommand.Delete;
 import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Replaced;
+import org.uitto.entity.records.RecordCommand.Reply;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -114,22 +119,48 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
             return stored.isEmpty()
                     ? Effect().reply(delete.replyTo(), false)
                     : Effect().persist(new Changed<T>(Optional.empty())).thenReply(delete.replyTo(), after -> true);
+        } else if (command instanceof Lookup<T> lookup) {
+            return Effect().reply(lookup.replyTo(), pendingIfPresent(stored, current(stored)));
+        } else if (command instanceof Commit<T> commit) {
+            return commit(stored, commit);
         }
-        return replace(current(stored), (Replace<T>) command);
+        Replace<T> replace = (Replace<T>) command;
+        Optional<Reply<T>> conflict = conflict(current(stored), replace.version(), replace.received());
+        return conflict.isPresent()
+                ? Effect().reply(replace.replyTo(), conflict.get())
+                : Effect().persist(changedTo(replace.value())).thenReply(replace.replyTo(), Replaced::new);
     }
 
-    private Effect<Changed<T>, T> replace(Current<T> current, Replace<T> replace) {
-        if (current.value().isEmpty() || !current.version().equals(replace.version())) {
-            return Effect().reply(replace.replyTo(), current);
-        } else if (replace.received().isPresent() && !hasSameContents(current.value(), replace.received())) {
-            return Effect()
-                    .reply(
-                            replace.replyTo(),
-                            new CopyDiffers<>(
-                                    current,
-                                    new RecordFields(current.value().get().getClass()).paths()));
+    private Effect<Changed<T>, T> commit(Optional<T> stored, Commit<T> commit) {
+        Optional<Reply<T>> conflict = conflict(current(stored), commit.version(), commit.received());
+        return conflict.isPresent()
+                ? Effect().reply(commit.replyTo(), pendingIfPresent(stored, conflict.get()))
+                : Effect()
+                        .persist(changedTo(commit.value()))
+                        .thenReply(
+                                commit.replyTo(),
+                                after -> commit.digest().isPresent()
+                                        ? new Committed<>(
+                                                stored.orElseThrow(),
+                                                after,
+                                                commit.digest().get())
+                                        : new Replaced<>(after));
+    }
+
+    /** The absence of the record ends an update, so that is its outcome. */
+    private Reply<T> pendingIfPresent(Optional<T> stored, Reply<T> reply) {
+        return stored.isPresent() ? new Pending<>(reply) : reply;
+    }
+
+    /** Returns the reply to a value that was not computed from a complete copy of the current one; empty if it was. */
+    private Optional<Reply<T>> conflict(Current<T> current, String version, Optional<T> received) {
+        if (current.value().isEmpty() || !current.version().equals(version)) {
+            return Optional.of(current);
+        } else if (received.isPresent() && !hasSameContents(current.value(), received)) {
+            return Optional.of(new CopyDiffers<>(
+                    current, new RecordFields(current.value().get().getClass()).paths()));
         }
-        return Effect().persist(changedTo(replace.value())).thenReply(replace.replyTo(), Replaced::new);
+        return Optional.empty();
     }
 
     private Changed<T> changedTo(T value) {

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -25,12 +23,8 @@ import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
-import org.uitto.entity.records.RecordCommand.CopyDiffers;
 import org.uitto.entity.records.RecordCommand.Current;
 import org.uitto.entity.records.RecordCommand.Get;
-import org.uitto.entity.records.RecordCommand.Replace;
-import org.uitto.entity.records.RecordCommand.Replaced;
-import org.uitto.entity.records.RecordCommand.Reply;
 import org.uitto.replicated.AskableRef;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
@@ -43,9 +37,9 @@ final class RecordCall<T, Result> {
     /** A replica serves a batch of reads without a pause, and holds all its replies in memory. */
     private static final int MAX_PARALLEL_READS = 20;
 
-    private final ActorSystem<?> system;
-    private final EntityTypeKey<RecordCommand<T>> typeKey;
-    private final Options options;
+    final ActorSystem<?> system;
+    final EntityTypeKey<RecordCommand<T>> typeKey;
+    final Options options;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
 
     RecordCall(ActorSystem<?> system, EntityTypeKey<RecordCommand<T>> typeKey, Options options) {
@@ -97,7 +91,7 @@ final class RecordCall<T, Result> {
                         + " ms. A write may still take effect, so repeat it only with the same idempotency key.");
     }
 
-    private void requirePending() {
+    void requirePending() {
         if (result.isDone()) {
             throw timedOut(typeKey, options.timeout());
         }
@@ -142,10 +136,7 @@ final class RecordCall<T, Result> {
                                                 : find(unique, key)));
     }
 
-    /**
-     * Sends one command. Each step has an idempotency key of its own, so a repeated call gets the same replies, up to the one step that has taken
-     * effect.
-     */
+    /** Sends one command. With an idempotency key, each {@code step} after 0 has a key of its own; see {@link RecordUpdate}. */
     <R> CompletionStage<R> ask(
             EntityRef<RecordCommand<T>> ref, String method, int step, Function<ActorRef<R>, RecordCommand<T>> command) {
         requirePending();
@@ -159,53 +150,5 @@ final class RecordCall<T, Result> {
                     .orElse(keyed);
         }
         return onExecutor(target.ask(command, options.timeout()));
-    }
-
-    CompletionStage<Optional<T>> update(EntityRef<RecordCommand<T>> ref, UnaryOperator<T> change) {
-        return this.<Current<T>>ask(ref, "update", 0, Get::new)
-                .thenCompose(read -> continueUpdate(ref, change, read, 1));
-    }
-
-    /** Only a reply that shows that nothing was stored leads to another attempt. */
-    private CompletionStage<Optional<T>> continueUpdate(
-            EntityRef<RecordCommand<T>> ref, UnaryOperator<T> change, Reply<T> last, int step) {
-        if (last instanceof Replaced<T> replaced) {
-            return completedFuture(Optional.of(replaced.value()));
-        }
-        Current<T> current = last instanceof CopyDiffers<T> differs ? differs.current() : (Current<T>) last;
-        if (current.value().isEmpty()) {
-            return completedFuture(Optional.empty());
-        }
-        if (last instanceof CopyDiffers<T> differs) {
-            List<String> unknown = new RecordFields(current.value().get().getClass()).unknownAmong(differs.fields());
-            if (!unknown.isEmpty()) {
-                return refuseUnlessOutdated(ref, current, unknown)
-                        .thenCompose(outdated -> continueUpdate(ref, change, current, step));
-            }
-        }
-        Optional<T> received = last instanceof CopyDiffers ? Optional.empty() : current.value();
-        T value = Objects.requireNonNull(
-                change.apply(current.value().get()),
-                "The function of an update returned null. Use delete to remove a record");
-        return this.<Reply<T>>ask(
-                        ref, "update", step, replyTo -> new Replace<>(current.version(), received, value, replyTo))
-                .thenCompose(reply -> continueUpdate(ref, change, reply, step + 1));
-    }
-
-    /** A key stores the reply that led to a refusal. A repeat therefore asks whether that reply still holds, or it would fail after the rollout too. */
-    private CompletionStage<?> refuseUnlessOutdated(
-            EntityRef<RecordCommand<T>> ref, Current<T> current, List<String> unknown) {
-        requirePending();
-        CompletionStage<Current<T>> latest = options.key().isEmpty()
-                ? completedFuture(current)
-                : ref.<Current<T>>ask(Get::new, options.timeout()).thenApplyAsync(reply -> reply, options.executor());
-        return latest.thenAccept(now -> {
-            if (now.version().equals(current.version())) {
-                throw new ReplicationException.Rejected(
-                        "An update of a record of " + typeKey.name() + " could lose the values of " + unknown
-                                + ", which this process reads differently than the leader. If the function modifies its argument, return a changed copy instead. Otherwise deploy the same release on both."
-                                + " To remove a field without this error, first deploy a release that keeps it, and lists it in @Removed.");
-            }
-        });
     }
 }

@@ -11,7 +11,13 @@ import org.uitto.replicated.RequiresAllFields;
  *
  * @param <T> the record class
  */
-public sealed interface RecordCommand<T> extends KryoSerializable {
+public sealed interface RecordCommand<T> extends KryoSerializable
+        permits RecordCommand.Create,
+                RecordCommand.Get,
+                RecordCommand.Replace,
+                RecordCommand.Delete,
+                KeyedUpdate.Lookup,
+                KeyedUpdate.Commit {
     /** Stores a value unless the id has one, and replies whether it did. */
     record Create<T>(T value, ActorRef<Boolean> replyTo) implements RecordCommand<T>, RequiresAllFields {
         @Override
@@ -42,7 +48,8 @@ public sealed interface RecordCommand<T> extends KryoSerializable {
 
     /** The reply to {@link Replace}. */
     @SuppressWarnings("UnusedTypeParameter") // It ties the replies to their record class.
-    sealed interface Reply<T> extends KryoSerializable {}
+    sealed interface Reply<T> extends KryoSerializable
+            permits Replaced, Current, CopyDiffers, KeyedUpdate.Pending, KeyedUpdate.Committed {}
 
     /** The value was stored. */
     record Replaced<T>(T value) implements Reply<T> {}

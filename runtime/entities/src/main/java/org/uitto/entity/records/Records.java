@@ -94,13 +94,13 @@ public final class Records<T> {
 
     /**
      * Returns a copy for one write to a record, which takes effect once however often it is repeated; see {@link EntityRef#withIdempotencyKey}. The
-     * function of a repeated update receives the same value as before, and must return the same result. Reads ignore the key.
+     * repeat of a stored update calls its function with the same value as before, only to compare: it must not return another result. Reads ignore the key.
      */
     public Records<T> withIdempotencyKey(String key) {
         return with(new Options(options.timeout(), options.executor(), Optional.of(key), Optional.empty()));
     }
 
-    /** Like {@link #withIdempotencyKey(String)}, but compares only {@code fingerprint}, so a repeat may have another timestamp, for example. */
+    /** Like {@link #withIdempotencyKey(String)}, but compares only {@code fingerprint}, so a repeat may have another timestamp, for example. The repeat of a stored update does not call its function. */
     public Records<T> withIdempotencyKey(String key, String fingerprint) {
         if (fingerprint.isEmpty()) {
             throw new InvalidArgumentException("The fingerprint of a write must not be empty");
@@ -157,7 +157,7 @@ public final class Records<T> {
         EntityRef<RecordCommand<T>> ref = refFor(id);
         CompletableFuture<Done> turn = new CompletableFuture<>();
         CompletableFuture<Optional<T>> result =
-                run(call -> call.onExecutor(turn).thenCompose(ready -> call.update(ref, change)));
+                run(call -> call.onExecutor(turn).thenCompose(ready -> new RecordUpdate<>(call, ref, change).start()));
         CompletableFuture<Done> ended = result.handle((value, failure) -> Done.done());
         CompletionStage<Done> previous =
                 Objects.requireNonNullElse(lastUpdates.put(id, ended), completedFuture(Done.done()));

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,12 +20,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -31,7 +36,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityInspection;
@@ -39,9 +48,12 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
+import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Removed;
+import org.uitto.log.MembershipChange;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException.DuplicateKey;
@@ -240,6 +252,188 @@ class RecordsTest {
 
         assertEquals(5, pointsOf("carl"));
         users.delete("carl");
+    }
+
+    private static User refuse(User user) {
+        throw new ArithmeticException("Refused at " + user.points());
+    }
+
+    private BlockingRecords<User> keyed(String key, String fingerprint, boolean hasFingerprint) {
+        return hasFingerprint ? users.withIdempotencyKey(key, fingerprint) : users.withIdempotencyKey(key);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theRepeatOfAStoredUpdateIsNotRefused(boolean hasFingerprint) {
+        String id = "bid" + hasFingerprint;
+        users.create(id, new User(id, "", 0));
+        BlockingRecords<User> once = keyed("key", "bid", hasFingerprint);
+        Optional<User> first = once.update(id, user -> {
+            if (user.points() == 0) {
+                Records.of(system, User.KEY).blocking().update(id, other -> other.plus(10)); // Causes a conflict.
+            }
+            return user.plus(5);
+        });
+        AtomicInteger calls = new AtomicInteger();
+
+        assertEquals(first, once.update(id, user -> refuse(user.plus(calls.incrementAndGet()))));
+        assertEquals(first, once.update(id, user -> user.plus(5)));
+        assertEquals(List.of(15, hasFingerprint ? 0 : 1), List.of(pointsOf(id), calls.get()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCallGetsTheOutcomeThatAnotherStoresWhileItsFunctionRuns(boolean hasFingerprint) {
+        String id = "twin" + hasFingerprint;
+        users.create(id, new User(id, "", 0));
+        for (boolean refuses : List.of(true, false)) {
+            String key = "key" + refuses;
+            BlockingRecords<User> other = Records.of(system, User.KEY).blocking();
+            BlockingRecords<User> twin =
+                    hasFingerprint ? other.withIdempotencyKey(key, "add") : other.withIdempotencyKey(key);
+            int before = pointsOf(id);
+
+            Optional<User> result = keyed(key, "add", hasFingerprint).update(id, user -> {
+                if (user.points() == before) {
+                    other.update(id, same -> same.plus(10));
+                    twin.update(id, same -> same.plus(5));
+                }
+                return refuses ? refuse(user) : user.plus(5);
+            });
+
+            assertEquals(
+                    List.of(before + 15, before + 15),
+                    List.of(result.orElseThrow().points(), pointsOf(id)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailedUpdateLeavesItsKeyUnused(boolean hasFingerprint) {
+        String id = "form" + hasFingerprint;
+        User taken = new User("owned", "", 0);
+        users.create("holder", taken);
+        users.create(id, new User(id, "", 0));
+
+        assertThrows(
+                DuplicateKey.class, () -> keyed("key", "first", hasFingerprint).update(id, user -> taken));
+        assertThrows(
+                ArithmeticException.class,
+                () -> keyed("key", "second", hasFingerprint).update(id, RecordsTest::refuse));
+        users.update(id, user -> user.plus(1));
+        keyed("key", "third", hasFingerprint).update(id, user -> user.points() == 0 ? refuse(user) : user.plus(5));
+
+        assertEquals(6, pointsOf(id));
+        String reuse = assertThrows(
+                        IdempotencyKeyReused.class,
+                        () -> keyed("key", "fourth", hasFingerprint).update(id, user -> user))
+                .toString();
+        assertTrue(reuse.contains("taken effect") && !reuse.contains("new key"), reuse);
+    }
+
+    @Test
+    void theAbsenceOfTheRecordIsAnOutcome() {
+        BlockingRecords<User> once = users.withIdempotencyKey("key", "add");
+        assertEquals(Optional.empty(), once.update("late", user -> user.plus(1)));
+        users.withIdempotencyKey("created").create("late", new User("late", "", 0));
+
+        assertEquals(Optional.empty(), once.update("late", user -> user.plus(1)));
+        assertThrows(
+                IdempotencyKeyReused.class,
+                () -> users.withIdempotencyKey("created").update("late", user -> user));
+    }
+
+    @Test
+    void aFingerprintOnOnlyOneOfTwoDifferentUpdatesLeavesTheOutcomeUnknown() {
+        users.create("mixed", new User("mixed", "", 0));
+        users.withIdempotencyKey("with", "add").update("mixed", user -> user.plus(1));
+        users.withIdempotencyKey("without").update("mixed", user -> user.plus(1));
+
+        assertThrows(
+                UnknownOutcome.class, () -> users.withIdempotencyKey("with").update("mixed", user -> user));
+        assertThrows(
+                UnknownOutcome.class,
+                () -> users.withIdempotencyKey("without", "add").update("mixed", user -> user));
+        assertEquals(2, pointsOf("mixed"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void anUpdateFromBeforeTheUpgradeTakesEffectOnce(@TempDir Path folder) {
+        ActorSystem<Void> node = start(
+                Account.class,
+                Map.of(
+                        "uitto.node",
+                        "a",
+                        "uitto.members.a",
+                        "127.0.0.1:" + PortAllocator.next(),
+                        "uitto.data-directory",
+                        folder.toString(),
+                        "uitto.raft.initial-protocol-version",
+                        "6"));
+        try {
+            ClusterSharding.get(node).init(Entity.of(User.KEY, context -> new RecordBehavior<User>(context) {}));
+            BlockingRecords<User> old = Records.of(node, User.KEY).blocking();
+            old.create("a", new User("a", "", 0));
+            assertThrows(
+                    ArithmeticException.class,
+                    () -> old.withIdempotencyKey("later", "add").update("a", RecordsTest::refuse));
+            Supplier<List<Integer>> repeats = () -> Stream.of(
+                            old.withIdempotencyKey("plain").update("a", user -> user.plus(1)),
+                            old.withIdempotencyKey("key", "add").update("a", user -> user.plus(1)),
+                            old.withIdempotencyKey("key", "add").update("a", RecordsTest::refuse))
+                    .map(user -> user.orElseThrow().points())
+                    .toList();
+            assertEquals(List.of(1, 2, 2), repeats.get());
+
+            join(Raft.get(node)
+                    .operations()
+                    .changeMembers(
+                            User.KEY.group(),
+                            MembershipChange.NONE.agreeingOn(ProtocolVersion.SEVENTH),
+                            Duration.ofMinutes(1)));
+
+            // Only the new form leaves the key of a refused update unused.
+            Waiting.await().until(() -> {
+                String key = UUID.randomUUID().toString();
+                assertThrows(
+                        ArithmeticException.class,
+                        () -> old.withIdempotencyKey(key, "first").update("a", RecordsTest::refuse));
+                return assertThrows(
+                                RuntimeException.class,
+                                () -> old.withIdempotencyKey(key, "second").update("a", RecordsTest::refuse))
+                        instanceof ArithmeticException;
+            });
+            assertEquals(List.of(1, 2, 2), repeats.get());
+            assertEquals(
+                    3,
+                    old.withIdempotencyKey("later", "add")
+                            .update("a", user -> user.plus(1))
+                            .orElseThrow()
+                            .points());
+        } finally {
+            node.terminate();
+            join(node.getWhenTerminated());
+        }
+    }
+
+    @Test
+    void aFailedBlockingCallHasItsCallerInTheStackTrace() {
+        users.create("traced", new User("traced", "", 0));
+        Throwable shared = new Rejected("Shared by two calls");
+        Throwable other = join(CompletableFuture.supplyAsync(IllegalStateException::new));
+
+        for (Executable call : List.<Executable>of(
+                () -> users.create("tracer", new User("traced", "", 0)),
+                () -> users.withTimeout(Duration.ofMillis(1)).await(timeout -> new CompletableFuture<>()),
+                () -> users.await(timeout -> CompletableFuture.failedFuture(shared)),
+                () -> users.await(timeout -> CompletableFuture.failedFuture(other)))) {
+            StringWriter trace = new StringWriter();
+            assertThrows(RuntimeException.class, call).printStackTrace(new PrintWriter(trace));
+
+            assertTrue(trace.toString().contains("aFailedBlockingCallHasItsCallerInTheStackTrace"), trace::toString);
+        }
+        assertEquals(0, shared.getStackTrace().length);
     }
 
     @Test

@@ -23,6 +23,7 @@ import org.uitto.replicated.internal.codec.ErrorReplies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.KeyedAttempt;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.KeyRows.Outcome;
@@ -117,6 +118,7 @@ final class KeyHandler {
             this.entityId = entityId;
             byte[] stored = rows.get(row);
             Object message = command.message();
+            KeyedCommand compared = command.withStandIn();
             this.recorder = ReplyTargets.of(command)
                     .map(ref -> new RecordingRef(ref, directFormFor(command, ref)))
                     .orElse(null);
@@ -125,8 +127,8 @@ final class KeyHandler {
                 this.first = hasFifthVersion
                         ? FirstCommand.of(
                                 kryo,
-                                command,
-                                withReplyTo(message, context.system().ignoreRef()),
+                                compared,
+                                withReplyTo(compared.message(), context.system().ignoreRef()),
                                 maxKeptBytes)
                         : FirstCommand.ofFingerprint(command.fingerprint());
                 this.keyed = new KeyedCall(command, recorder == null ? message : withReplyTo(message, recorder), null);
@@ -134,7 +136,7 @@ final class KeyHandler {
             }
             Outcome outcome = Outcome.of(stored);
             this.first = outcome.command();
-            requireSame(first.compare(kryo, command));
+            requireSame(first.compare(kryo, compared));
             this.keyed = new KeyedCall(
                     command, message, recorder == null ? List.of() : List.of(repeatReply(outcome, recorder)));
         }
@@ -167,7 +169,7 @@ final class KeyHandler {
         }
 
         /**
-         * Adds the row of the key to the decision of a first command.
+         * Adds the row of the key to the decision of a first command, unless its reply is provisional.
          *
          * @param hasEffect whether the handler has persisted events or sent durable messages
          */
@@ -176,6 +178,10 @@ final class KeyHandler {
             byte[] reply = NO_REPLY;
             for (int i = 0; recorder != null && reply.length == 0 && i < steps.size(); i++) {
                 if (steps.get(i) instanceof Step.Reply step && recorder.isTargetOf(step)) {
+                    if (!hasEffect && step.value() instanceof KeyedAttempt.Provisional) {
+                        steps.set(i, new Step.Reply(recorder.original, step.message()));
+                        return decision.withSteps(steps);
+                    }
                     reply = serialize(step.message());
                     steps.set(
                             i, new Step.Reply(recorder.original, asRepeated(step.message(), reply, recorder.original)));
@@ -215,11 +221,13 @@ final class KeyHandler {
             case SAME -> {}
             case DIFFERENT ->
                 throw new ReplicationException.IdempotencyKeyReused(
-                        "This idempotency key was already used with a different command. Use a new key for each new command, and repeat a command unchanged.");
+                        "This idempotency key was already used with a different command, which may have taken effect. This one had no effect."
+                                + " If it was meant as a repeat, send it unchanged or read the state: under another key, it could take effect twice."
+                                + " See docs/guide/idempotency.md.");
             case DIFFERENT_CHECKSUM ->
                 throw new ReplicationException.IdempotencyKeyReused(
-                        "This idempotency key was already used with a command that has a different checksum. Use a new key for each new command."
-                                + " If this is a repeat and its classes have changed, do not send it with a new key: the first one was handled.");
+                        "This idempotency key was already used with a command that has a different checksum, and may have taken effect. This one had no effect."
+                                + " If it is a repeat whose classes have changed, read the state: under another key, it could take effect twice.");
             case UNKNOWN ->
                 throw new GroupKeys.OutcomeUnknownException(
                         "A command with this idempotency key was handled before, and the leader cannot tell whether this one repeats it:"

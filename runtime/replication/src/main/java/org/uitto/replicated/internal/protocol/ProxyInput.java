@@ -36,6 +36,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * @param lineage the lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or
      *     the proxy runs Uitto 0.1 or 0.2
      * @param hasFifthVersion whether the group has agreed on protocol version 5
+     * @param hasSeventhVersion whether it has agreed on version 7
      */
     record LeaderInfo(
             long term,
@@ -43,7 +44,8 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
             List<String> members,
             boolean acceptsChunks,
             Optional<Lineage> lineage,
-            boolean hasFifthVersion)
+            boolean hasFifthVersion,
+            boolean hasSeventhVersion)
             implements FromReplica {
         public LeaderInfo {
             members = List.copyOf(members);
@@ -56,7 +58,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
                 List<String> members,
                 boolean acceptsChunks,
                 Optional<Lineage> lineage) {
-            this(term, contact, members, acceptsChunks, lineage, false);
+            this(term, contact, members, acceptsChunks, lineage, false, false);
         }
 
         /** Creates one for a group without chunking. */

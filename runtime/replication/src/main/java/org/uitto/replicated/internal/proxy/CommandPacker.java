@@ -12,6 +12,7 @@ import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.internal.ValueBuilder;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.LocalCopies;
@@ -48,7 +49,7 @@ public final class CommandPacker {
 
     private int contextsBytes;
     private int maxCount = Integer.MAX_VALUE;
-    private boolean sendsDescriptions;
+    private int keyVersion;
 
     /**
      * Creates a packer.
@@ -83,19 +84,29 @@ public final class CommandPacker {
         return new Packed(chosen, new LocalCommands(commands, takeContexts()));
     }
 
-    /** Sets whether the group can read a {@link KeyedCommand.Described}. */
-    void sendDescriptions(boolean isReadable) {
-        sendsDescriptions = isReadable;
+    /** Sets the protocol version that the group is known to have reached, which decides the form of a {@link KeyedCommand}. */
+    void setKeyVersion(int version) {
+        keyVersion = version;
+    }
+
+    int keyVersion() {
+        return keyVersion;
     }
 
     private Object toSend(Object command) {
-        if (sendsDescriptions) {
+        if (keyVersion >= ProtocolVersion.SEVENTH) {
             return command;
-        } else if (command instanceof Envelope envelope
-                && envelope.message() instanceof KeyedCommand.Described described) {
-            return ValueBuilder.replacePart(envelope, described, described.plain());
+        } else if (command instanceof Envelope envelope && envelope.message() instanceof KeyedCommand keyed) {
+            return ValueBuilder.replacePart(envelope, keyed, readable(keyed));
         }
-        return command instanceof KeyedCommand.Described described ? described.plain() : command;
+        return command instanceof KeyedCommand keyed ? readable(keyed) : command;
+    }
+
+    private KeyedCommand readable(KeyedCommand command) {
+        KeyedCommand older = command.withStandIn();
+        return keyVersion < ProtocolVersion.FIFTH && older instanceof KeyedCommand.Described described
+                ? described.plain()
+                : older;
     }
 
     /** Limits the number of commands in the next batches, in addition to the settings. */

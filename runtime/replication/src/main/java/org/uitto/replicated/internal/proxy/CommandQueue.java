@@ -125,9 +125,9 @@ final class CommandQueue {
         maxCommandSize = messages.atLeast(packer.limit());
     }
 
-    /** Sends the descriptions of commands with keys, because the group has protocol version 5. */
-    void enableDescriptions() {
-        packer.sendDescriptions(true);
+    /** Sends commands with keys in the form of {@code version}, because the group has reached it. */
+    void enableKeysOf(int version) {
+        packer.setKeyVersion(Math.max(version, packer.keyVersion()));
     }
 
     void add(PendingCommand command) {
@@ -476,7 +476,7 @@ final class CommandQueue {
         retries.addAll(discardEarlyIf(each -> true));
         latestTerm = 0;
         maxCommandSize = packer.limit();
-        packer.sendDescriptions(false);
+        packer.setKeyVersion(0);
         if (session.filter(id -> id > sharedIndex).isPresent()) {
             Stream.concat(retries.stream(), waiting.stream())
                     .filter(this::isOfThisSession)

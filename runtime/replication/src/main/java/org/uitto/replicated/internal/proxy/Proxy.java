@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.AskHome;
 import org.uitto.log.Lineage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
@@ -404,7 +405,7 @@ public final class Proxy extends AbstractBehavior<Object> {
             commands.enableChunking();
         }
         if (info.hasFifthVersion()) {
-            commands.enableDescriptions();
+            commands.enableKeysOf(info.hasSeventhVersion() ? ProtocolVersion.SEVENTH : ProtocolVersion.FIFTH);
         }
         if (isLeader) {
             history.confirm(info, now());

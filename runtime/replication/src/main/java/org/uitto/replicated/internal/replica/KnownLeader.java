@@ -34,18 +34,18 @@ final class KnownLeader {
     }
 
     /**
-     * Records that the group now accepts chunked messages. Notifies the proxies of that, and later of protocol version 5.
+     * Records that the group now accepts chunked messages. Notifies the proxies of that, and later of protocol versions 5 and 7.
      *
      * @param replica runs a task on the replica's thread
      */
     void enableChunking(Executor replica) {
         limits.enableChunking();
-        LeaderInfo info = leaderIs();
-        watch.onUpgraded(info);
-        if (!info.hasFifthVersion()) {
-            setup.version()
-                    .whenAtLeast(ProtocolVersion.FIFTH, () -> replica.execute(() -> watch.onUpgraded(leaderIs())));
+        for (int version : new int[] {ProtocolVersion.FIFTH, ProtocolVersion.SEVENTH}) {
+            if (!setup.version().isAtLeast(version)) {
+                setup.version().whenAtLeast(version, () -> replica.execute(() -> watch.onUpgraded(leaderIs())));
+            }
         }
+        watch.onUpgraded(leaderIs());
     }
 
     /** Sets the lineage that proxies receive together with the leader. */
@@ -113,6 +113,7 @@ final class KnownLeader {
                 setup.contacts().get(),
                 limits.isChunkingEnabled(),
                 Optional.of(lineage),
-                setup.version().isAtLeast(ProtocolVersion.FIFTH));
+                setup.version().isAtLeast(ProtocolVersion.FIFTH),
+                setup.version().isAtLeast(ProtocolVersion.SEVENTH));
     }
 }

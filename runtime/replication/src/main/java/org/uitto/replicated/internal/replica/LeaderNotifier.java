@@ -23,7 +23,7 @@ final class LeaderNotifier {
 
     private final Set<ActorRef<ProxyInput>> proxies = new LinkedHashSet<>();
 
-    /** All proxies that have ever asked, until they are notified of protocol version 5. */
+    /** All proxies that have ever asked, until they are notified of protocol version 7. */
     private final Set<ActorRef<ProxyInput>> awaitingUpgrade = new LinkedHashSet<>();
 
     private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();
@@ -49,7 +49,7 @@ final class LeaderNotifier {
 
     /** Notifies the proxies that the group has a later protocol version. */
     void onUpgraded(LeaderInfo info) {
-        isUpgraded = info.hasFifthVersion();
+        isUpgraded = info.hasSeventhVersion();
         awaitingUpgrade.forEach(proxy -> send(proxy, info));
         if (isUpgraded) {
             awaitingUpgrade.clear();

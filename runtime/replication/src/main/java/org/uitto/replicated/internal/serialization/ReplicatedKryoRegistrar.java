@@ -8,6 +8,7 @@ import static org.uitto.format.internal.WireFormat.constant;
 import static org.uitto.format.internal.WireFormat.ref;
 
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ActorRefSerializer;
@@ -87,8 +88,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int MEMORY_REPORT = 510;
     private static final int TAGGED_STATUS = 511;
 
-    /** The tag of a leader's description. */
+    // The tags of a leader's description.
     private static final int HAS_FIFTH_VERSION = 1;
+    private static final int HAS_SEVENTH_VERSION = 2;
 
     /** The tag of a status request. */
     private static final int WANTS_FIELDS = 1;
@@ -146,17 +148,24 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                     info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
                     new TaggedFields()
                             .addFlag(HAS_FIFTH_VERSION, info.hasFifthVersion())
+                            .addFlag(HAS_SEVENTH_VERSION, info.hasSeventhVersion())
                             .writeTrailing(output);
                 },
                 input -> {
                     PaddedNumber term = PaddedNumber.read(input);
+                    Optional<String> contact = TEXT.optional().read(input);
+                    List<String> members = TEXT.list(limits, 1).read(input);
+                    Optional<Lineage> lineage =
+                            term.hasLineage() ? Optional.of(LineageSerializer.read(input, limits)) : Optional.empty();
+                    TaggedFields tags = TaggedFields.readTrailing(input);
                     return new LeaderInfo(
                             term.value(),
-                            TEXT.optional().read(input),
-                            TEXT.list(limits, 1).read(input),
+                            contact,
+                            members,
                             term.acceptsChunks(),
-                            term.hasLineage() ? Optional.of(LineageSerializer.read(input, limits)) : Optional.empty(),
-                            TaggedFields.readTrailing(input).flag(HAS_FIFTH_VERSION));
+                            lineage,
+                            tags.flag(HAS_FIFTH_VERSION),
+                            tags.flag(HAS_SEVENTH_VERSION));
                 });
     }
 

@@ -1,0 +1,167 @@
+package org.uitto.entity.records;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.records.KeyedUpdate.Commit;
+import org.uitto.entity.records.KeyedUpdate.Committed;
+import org.uitto.entity.records.KeyedUpdate.Lookup;
+import org.uitto.entity.records.KeyedUpdate.Pending;
+import org.uitto.entity.records.RecordCommand.CopyDiffers;
+import org.uitto.entity.records.RecordCommand.Current;
+import org.uitto.entity.records.RecordCommand.Get;
+import org.uitto.entity.records.RecordCommand.Replace;
+import org.uitto.entity.records.RecordCommand.Replaced;
+import org.uitto.entity.records.RecordCommand.Reply;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.effect.CommandDescription;
+
+/**
+ * The commands of one update. With an idempotency key, all are step 0, and the key stores only the outcome. Before protocol version 7, it stores
+ * the reply to the first read instead. Each later command is then a step with a key of its own, so a repeat gets the same replies.
+ */
+final class RecordUpdate<T> {
+    private final RecordCall<T, ?> call;
+    private final EntityRef<RecordCommand<T>> ref;
+    private final UnaryOperator<T> change;
+    private final boolean hasKey;
+    private final boolean hasFingerprint;
+
+    RecordUpdate(RecordCall<T, ?> call, EntityRef<RecordCommand<T>> ref, UnaryOperator<T> change) {
+        this.call = call;
+        this.ref = ref;
+        this.change = change;
+        this.hasKey = call.options.key().isPresent();
+        this.hasFingerprint = call.options.fingerprint().isPresent();
+    }
+
+    CompletionStage<Optional<T>> start() {
+        return ask(0, replyTo -> hasKey ? new Lookup<>(replyTo) : new Get<>(replyTo.unsafeUpcast()))
+                .thenCompose(reply -> onReply(reply, 0));
+    }
+
+    private CompletionStage<Reply<T>> ask(int step, Function<ActorRef<Reply<T>>, RecordCommand<T>> command) {
+        return call.ask(ref, "update", step, command);
+    }
+
+    /** Only a reply that shows that nothing was stored leads to another attempt. */
+    private CompletionStage<Optional<T>> onReply(Reply<T> reply, int step) {
+        if (reply instanceof Replaced<T> replaced) {
+            return step > 0 || hasFingerprint
+                    ? completedFuture(Optional.of(replaced.value()))
+                    : failedFuture(onlyOneFingerprint());
+        } else if (reply instanceof Committed<T> committed) {
+            requireRepeatOf(committed);
+            return completedFuture(Optional.of(committed.value()));
+        }
+        Reply<T> read = reply instanceof Pending<T> pending ? pending.reply() : reply;
+        int next = reply instanceof Pending ? step : step + 1;
+        Current<T> current = read instanceof CopyDiffers<T> differs ? differs.current() : (Current<T>) read;
+        if (current.value().isEmpty()) {
+            return completedFuture(Optional.empty());
+        } else if (!(read instanceof CopyDiffers<T> differs)) {
+            return attempt(current, current.value(), next);
+        } else {
+            List<String> unknown = new RecordFields(current.value().get().getClass()).unknownAmong(differs.fields());
+            return unknown.isEmpty()
+                    ? attempt(current, Optional.empty(), next)
+                    : refuseUnlessOutdated(current, unknown, next)
+                            .thenCompose(outdated -> attempt(current, current.value(), next));
+        }
+    }
+
+    private CompletionStage<Optional<T>> attempt(Current<T> current, Optional<T> received, int step) {
+        T value;
+        try {
+            value = apply(current.value().orElseThrow());
+        } catch (RuntimeException refusal) {
+            return refuseUnlessStored(refusal, current, step);
+        }
+        if (step > 0) {
+            return ask(step, replyTo -> new Replace<>(current.version(), received, value, replyTo))
+                    .thenCompose(reply -> onReply(reply, step));
+        }
+        Optional<Long> digest = hasFingerprint ? Optional.empty() : Optional.of(digestOf(value));
+        return ask(0, replyTo -> new Commit<>(current.version(), received, value, digest, replyTo))
+                .thenCompose(reply -> reply instanceof Committed<T> own && digest.equals(Optional.of(own.digest()))
+                        ? completedFuture(Optional.of(own.value()))
+                        : onReply(reply, 0));
+    }
+
+    private T apply(T value) {
+        return Objects.requireNonNull(
+                change.apply(value), "The function of an update returned null. Use delete to remove a record");
+    }
+
+    /**
+     * Looks up the key of the next write, which an earlier call may have stored meanwhile. After step 0, only a fingerprint identifies that write,
+     * and a group before protocol version 7 answers with the current value if there is none.
+     */
+    private CompletionStage<Optional<T>> refuseUnlessStored(RuntimeException refusal, Current<T> current, int step) {
+        if (!hasKey || (step > 0 && !hasFingerprint)) {
+            return failedFuture(refusal);
+        }
+        return ask(step, Lookup::new)
+                .thenCompose(reply -> reply instanceof Pending
+                                || (step > 0
+                                        && reply instanceof Current<T> now
+                                        && now.version().equals(current.version()))
+                        ? failedFuture(refusal)
+                        : onReply(reply, step));
+    }
+
+    /** Tells a repeat from another update by the result of the function. A refusal proves no difference, and must not deny the stored outcome. */
+    private void requireRepeatOf(Committed<T> first) {
+        T value;
+        try {
+            value = apply(first.before());
+        } catch (RuntimeException refusal) {
+            return;
+        }
+        long digest = digestOf(value);
+        if (digest != first.digest()
+                && digest != digestOf(first.value())) { // The latter survives a change of the class.
+            throw hasFingerprint
+                    ? onlyOneFingerprint()
+                    : new ReplicationException.IdempotencyKeyReused(
+                            "An update of a record of " + call.typeKey.name()
+                                    + " has already taken effect with this idempotency key, and its function had another result. This call had no effect."
+                                    + " If it is a repeat, do not send it again. A fingerprint lets the result differ; see docs/guide/records.md.");
+        }
+    }
+
+    private long digestOf(T value) {
+        return CommandDescription.of(KryoCodec.get(call.system), value, false).content();
+    }
+
+    private ReplicationException onlyOneFingerprint() {
+        return new ReplicationException.UnknownOutcome("An update of a record of " + call.typeKey.name()
+                + " has already taken effect with this idempotency key. Only one of the two calls has a fingerprint, so it is unknown"
+                + " whether this one repeats it. This call had no effect.");
+    }
+
+    /** The key of a step stores the reply that led to a refusal. A repeat therefore asks whether that reply still holds, or it would fail after the rollout too. */
+    private CompletionStage<?> refuseUnlessOutdated(Current<T> current, List<String> unknown, int step) {
+        call.requirePending();
+        CompletionStage<Current<T>> latest = hasKey && step > 0
+                ? call.onExecutor(ref.<Current<T>>ask(Get::new, call.options.timeout()))
+                : completedFuture(current);
+        return latest.thenAccept(now -> {
+            if (now.version().equals(current.version())) {
+                throw new ReplicationException.Rejected(
+                        "An update of a record of " + call.typeKey.name() + " could lose the values of " + unknown
+                                + ", which this process reads differently than the leader. If the function modifies its argument, return a changed copy instead. Otherwise deploy the same release on both."
+                                + " To remove a field without this error, first deploy a release that keeps it, and lists it in @Removed.");
+            }
+        });
+    }
+}

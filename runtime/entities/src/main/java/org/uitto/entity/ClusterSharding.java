@@ -137,6 +137,19 @@ public final class ClusterSharding implements Extension {
         types.forEach(listener);
     }
 
+    /**
+     * Returns the types that were initialized in this system. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public synchronized List<EntityTypeKey<?>> entityTypes() {
+        return types.stream()
+                .<EntityTypeKey<?>>map(EntityTypeInfo::key)
+                .distinct()
+                .toList();
+    }
+
     EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
         return routers.apply(key);
     }

@@ -3,6 +3,7 @@ package org.uitto.entity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +137,38 @@ public final class ViewQuery<Value> {
     /** Returns a copy with an exclusive upper bound. */
     public ViewQuery<Value> until(@Nullable Object @Nullable ... parts) {
         return with(range.withBounds(range.from(), Key.of(parts).toBytes()));
+    }
+
+    /**
+     * Returns a copy that selects the keys whose part after the {@link #prefix} is a text that starts with {@code text}, like {@code LIKE 'text%'}
+     * without wildcards. Case matters. It replaces both bounds.
+     */
+    public ViewQuery<Value> startingWith(String text) {
+        byte[] whole = Key.of(Objects.requireNonNull(text, "The text of startingWith is null"))
+                .toBytes();
+        // Without its terminator, it precedes every longer text. No character starts with AFTER_ALL.
+        byte[] start = Arrays.copyOf(whole, whole.length - 1);
+        return with(range.withBounds(start, ViewKeys.concat(start, ViewRange.AFTER_ALL)));
+    }
+
+    /**
+     * Returns the view. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public View<?, ?> view() {
+        return reader.view();
+    }
+
+    /**
+     * Returns whether a row with this key is within the prefixes and bounds. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public boolean selects(Key key) {
+        return range.contains(key.toBytes());
     }
 
     private static byte[] following(Key key) {

@@ -95,6 +95,11 @@ public final class Views {
             return new Query<>(delegate.until(parts));
         }
 
+        /** Selects the keys whose part after the prefix starts with this text. */
+        public Query<Value> startingWith(String text) {
+            return new Query<>(delegate.startingWith(text));
+        }
+
         /** Starts with the highest key. */
         public Query<Value> descending() {
             return new Query<>(delegate.descending());

@@ -18,6 +18,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.replicated.internal.effect.CommandDescription;
+import org.uitto.replicated.internal.effect.KeyScope;
 import org.uitto.replicated.internal.effect.KeyedAttempt;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
@@ -75,7 +76,7 @@ public final class IdempotentRef<Command> implements AskableRef<Command>, Intern
         Objects.requireNonNull(command, "command");
         Object compared = KeyedAttempt.standInFor(command);
         target.tell(new KeyedCommand.Described(
-                key,
+                KeyScope.of(system).qualify(key),
                 fingerprint.orElseGet(() -> StructuralChecksum.ofCommand(compared)),
                 CommandDescription.of(KryoCodec.get(system), compared, fingerprint.isPresent()),
                 command));

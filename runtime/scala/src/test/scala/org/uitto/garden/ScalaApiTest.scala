@@ -183,6 +183,9 @@ class ScalaApiTest {
     assertEquals(Seq("bean", "kale"), (page.rows ++ await(withoutModule.page(1, page.next, timeout)).rows).map(_.value.name))
     assertEquals(2L, await(withoutModule.count(timeout)).longValue)
 
+    assertEquals(Seq("pea"), await(ClusterSharding(system).query(Garden.Plants).startingWith("Sm").page(5)).rows.map(_.value.name))
+    assertEquals(3L, await(org.uitto.scaladsl.ClusterSharding.apply(system).query(Garden.Plants).startingWith("La").count(timeout)).longValue)
+
     val sizes = Seq(Key(Garden.Small), Key(Garden.Large))
     assertEquals(Seq("pea", "kale"), await(large.prefixes(sizes).skip(1).page(2)).rows.map(_.value.name))
     assertEquals(Seq("kale", "pea"), await(withoutModule.prefixes(sizes).skip(1).page(2, None, timeout)).rows.map(_.value.name))

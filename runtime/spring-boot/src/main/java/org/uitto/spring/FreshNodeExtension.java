@@ -11,8 +11,8 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
- * Implements {@link UittoTest#freshNode}. It discards the whole context, because deleting the entities would leave their idempotency keys,
- * messages and events. It runs before JUnit creates the test instance, which thus gets the new beans.
+ * Implements {@link UittoTest#freshNode}. It discards the whole context, because deleting the entities would leave their events,
+ * the single actors, and the state of other beans. It runs before JUnit creates the test instance, which thus gets the new beans.
  */
 final class FreshNodeExtension implements TestInstancePreConstructCallback {
     @Override

@@ -62,6 +62,16 @@ public final class BlockingRecords<T> {
         return call(own -> own.getAll(ids));
     }
 
+    /** Reads the records that a query selects; see {@link Records#list}. */
+    public Map<String, T> list(ViewQuery<?> query) {
+        return call(own -> own.list(query));
+    }
+
+    /** Reads all records; see {@link Records#all}. */
+    public Map<String, T> all() {
+        return call(Records::all);
+    }
+
     /** Reads the record that has a unique key. */
     public Optional<T> find(Unique<T> unique, Key key) {
         return call(own -> own.find(unique, key));
@@ -77,7 +87,7 @@ public final class BlockingRecords<T> {
         return call(own -> own.delete(id));
     }
 
-    /** Returns the query of a view of these records, to run with {@link #await}. */
+    /** Returns the query of a view of these records, to run with {@link #list} or {@link #await}. */
     public <Value> ViewQuery<Value> query(View<T, Value> view) {
         return records.query(view);
     }

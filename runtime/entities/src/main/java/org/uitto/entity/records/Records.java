@@ -138,6 +138,26 @@ public final class Records<T> {
         return run(call -> call.getAll(different, new LinkedHashMap<>()));
     }
 
+    /**
+     * Reads the records of all rows that a query selects, by id and in its order. A record with several rows has the place of the first. The result
+     * is no snapshot, but each record matched the query when it was read. The timeout covers all pages, and the result is held in memory.
+     *
+     * @throws IllegalArgumentException if the view belongs to another type
+     */
+    @SuppressWarnings("unchecked") // The states of this type are records.
+    public CompletionStage<Map<String, T>> list(ViewQuery<?> query) {
+        View<T, ?> view = (View<T, ?>) query.view();
+        if (!view.typeKey().equals(typeKey)) {
+            throw new IllegalArgumentException("The records of " + typeKey.name() + " cannot list the " + view);
+        }
+        return run(call -> new RecordListing<>(call).list(view, query));
+    }
+
+    /** Reads all records, in the order of their ids as strings. As for {@link #list}, they are no snapshot, and must fit in memory and the timeout. */
+    public CompletionStage<Map<String, T>> all() {
+        return run(call -> new RecordListing<>(call).all());
+    }
+
     /** Reads the record that has a unique key. */
     public CompletionStage<Optional<T>> find(Unique<T> unique, Key key) {
         if (!unique.typeKey().equals(typeKey)) {

@@ -35,6 +35,8 @@ final class ViewQuery[Value] private[scaladsl] (val asJava: javadsl.ViewQuery[Va
 
   def until(parts: Any*): ViewQuery[Value] = new ViewQuery(asJava.until(parts: _*))
 
+  def startingWith(text: String): ViewQuery[Value] = new ViewQuery(asJava.startingWith(text))
+
   def descending: ViewQuery[Value] = new ViewQuery(asJava.descending())
 
   def withConsistency(level: Consistency): ViewQuery[Value] = new ViewQuery(asJava.withConsistency(level))

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,7 @@ public final class ViewReader<Value> {
     private final EntityTypeKey<?> key;
     private final String name;
     private final int version;
+    private final @Nullable View<?, ?> view;
     private final ViewKeys keys;
     private final Function<StoredValue, Value> values;
 
@@ -58,7 +60,9 @@ public final class ViewReader<Value> {
             EntityTypeKey<?> key,
             String name,
             int version,
+            @Nullable View<?, ?> view,
             Function<StoredValue, Value> values) {
+        this.view = view;
         this.router = router;
         this.key = key;
         this.name = name;
@@ -70,7 +74,7 @@ public final class ViewReader<Value> {
     @SuppressWarnings("unchecked") // The nodes have stored the results of the same function.
     public static <Value> ViewReader<Value> of(EntityTypeRouter router, View<?, Value> view) {
         KryoCodec codec = KryoCodec.get(router.node().system());
-        return new ViewReader<>(router, view.typeKey(), view.name(), view.version(), stored -> {
+        return new ViewReader<>(router, view.typeKey(), view.name(), view.version(), view, stored -> {
             try {
                 return (Value) stored.value(codec, (MessageListener<Omission>) codec::logOmission);
             } catch (KryoSerializationException e) {
@@ -83,9 +87,14 @@ public final class ViewReader<Value> {
     /** Returns a reader of the highest version that a replica of the first group has. It needs none of the application's classes. */
     public static CompletionStage<ViewReader<StoredValue>> named(
             EntityTypeRouter router, EntityTypeKey<?> key, String name, Duration timeout) {
-        return new ViewReader<>(router, key, name, ViewRequest.LATEST, Function.identity())
+        return new ViewReader<>(router, key, name, ViewRequest.LATEST, null, Function.identity())
                 .run(new Options(Consistency.local(), null), timeout, ViewAttempt::firstRow)
-                .thenApply(reply -> new ViewReader<>(router, key, name, reply.version(), Function.identity()));
+                .thenApply(reply -> new ViewReader<>(router, key, name, reply.version(), null, Function.identity()));
+    }
+
+    /** Returns the view of a reader from {@link #of}. */
+    public View<?, ?> view() {
+        return Objects.requireNonNull(view, "This reader has only the name of its view");
     }
 
     public ViewKeys keys() {

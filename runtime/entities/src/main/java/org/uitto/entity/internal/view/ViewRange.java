@@ -73,6 +73,15 @@ public record ViewRange(
         return ViewKeys.concat(prefix, until);
     }
 
+    /** Returns whether the prefixes and bounds select an encoded key. */
+    public boolean contains(byte[] key) {
+        byte[] position = ViewKeys.concat(key, (byte) 0);
+        return (isMerged() ? merged : List.of(prefix))
+                .stream()
+                        .anyMatch(own -> Arrays.compareUnsigned(ViewKeys.concat(own, from), position) <= 0
+                                && Arrays.compareUnsigned(position, ViewKeys.concat(own, until)) < 0);
+    }
+
     public Comparator<byte[]> order() {
         Comparator<byte[]> ascending = Arrays::compareUnsigned;
         return isDescending ? ascending.reversed() : ascending;

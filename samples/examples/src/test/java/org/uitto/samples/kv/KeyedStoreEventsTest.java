@@ -37,7 +37,7 @@ class KeyedStoreEventsTest {
         ActorSystem<Void> system = ActorSystem.create(
                 Behaviors.empty(),
                 "kv",
-                ConfigFactory.parseString("uitto { events.keep = all, snapshot.retained-log-bytes = 1 }")
+                ConfigFactory.parseString("uitto { events.keep = all, snapshot.retained-log-bytes = 1 B }")
                         .withFallback(OneNode.settings(folder, LoopbackPorts.one())));
         try {
             Raft raft = Raft.get(system);

@@ -82,6 +82,11 @@ public final class BlockingRecords<T> {
         return call(own -> own.update(id, change));
     }
 
+    /** Stores a record, whether or not the id has one; see {@link Records#put}. */
+    public void put(String id, T value) {
+        call(own -> own.put(id, value));
+    }
+
     /** Deletes a record, and returns whether it existed. */
     public boolean delete(String id) {
         return call(own -> own.delete(id));

@@ -12,8 +12,12 @@ import org.uitto.replicated.internal.effect.KeyedAttempt;
 final class KeyedUpdate {
     private KeyedUpdate() {}
 
-    /** Gets the outcome that the key has stored, or else reads the value. */
-    record Lookup<T>(ActorRef<Reply<T>> replyTo) implements RecordCommand<T>, KeyedAttempt {
+    /**
+     * Gets the outcome that the key has stored, or else reads the value.
+     *
+     * @param isPut whether the absence of the record is no outcome, because the caller will create it
+     */
+    record Lookup<T>(boolean isPut, ActorRef<Reply<T>> replyTo) implements RecordCommand<T>, KeyedAttempt {
         @Override
         public Object standIn() {
             return new Get<T>(replyTo.unsafeUpcast());
@@ -24,8 +28,15 @@ final class KeyedUpdate {
      * Like {@link Replace}, but a conflict leaves the key unused.
      *
      * @param digest the caller's hash of {@code value}; empty if a fingerprint identifies the update
+     * @param isPut whether to store the value also if the id has no record
      */
-    record Commit<T>(String version, Optional<T> received, T value, Optional<Long> digest, ActorRef<Reply<T>> replyTo)
+    record Commit<T>(
+            String version,
+            Optional<T> received,
+            T value,
+            Optional<Long> digest,
+            boolean isPut,
+            ActorRef<Reply<T>> replyTo)
             implements RecordCommand<T>, RequiresAllFields, KeyedAttempt {
         @Override
         public boolean mayLackRemovedFields() {
@@ -34,7 +45,7 @@ final class KeyedUpdate {
 
         @Override
         public Object standIn() {
-            return new Lookup<>(replyTo).standIn();
+            return new Lookup<>(isPut, replyTo).standIn();
         }
     }
 

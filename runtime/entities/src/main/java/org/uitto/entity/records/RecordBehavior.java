@@ -120,7 +120,12 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
                     ? Effect().reply(delete.replyTo(), false)
                     : Effect().persist(new Changed<T>(Optional.empty())).thenReply(delete.replyTo(), after -> true);
         } else if (command instanceof Lookup<T> lookup) {
-            return Effect().reply(lookup.replyTo(), pendingIfPresent(stored, current(stored)));
+            return Effect()
+                    .reply(
+                            lookup.replyTo(),
+                            lookup.isPut()
+                                    ? new Pending<>(current(stored))
+                                    : pendingIfPresent(stored, current(stored)));
         } else if (command instanceof Commit<T> commit) {
             return commit(stored, commit);
         }
@@ -132,7 +137,9 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
     }
 
     private Effect<Changed<T>, T> commit(Optional<T> stored, Commit<T> commit) {
-        Optional<Reply<T>> conflict = conflict(current(stored), commit.version(), commit.received());
+        Optional<Reply<T>> conflict = commit.isPut() && stored.isEmpty()
+                ? Optional.empty()
+                : conflict(current(stored), commit.version(), commit.received());
         return conflict.isPresent()
                 ? Effect().reply(commit.replyTo(), pendingIfPresent(stored, conflict.get()))
                 : Effect()
@@ -141,7 +148,7 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
                                 commit.replyTo(),
                                 after -> commit.digest().isPresent()
                                         ? new Committed<>(
-                                                stored.orElseThrow(),
+                                                stored.orElse(after),
                                                 after,
                                                 commit.digest().get())
                                         : new Replaced<>(after));

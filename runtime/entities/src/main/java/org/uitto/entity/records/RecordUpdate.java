@@ -16,6 +16,7 @@ import org.uitto.entity.records.KeyedUpdate.Committed;
 import org.uitto.entity.records.KeyedUpdate.Lookup;
 import org.uitto.entity.records.KeyedUpdate.Pending;
 import org.uitto.entity.records.RecordCommand.CopyDiffers;
+import org.uitto.entity.records.RecordCommand.Create;
 import org.uitto.entity.records.RecordCommand.Current;
 import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
@@ -26,17 +27,22 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.effect.CommandDescription;
 
 /**
- * The commands of one update. With an idempotency key, all are step 0, and the key stores only the outcome. Before protocol version 7, it stores
+ * The commands of one update, or of a put, which is an update that also creates. With an idempotency key, all are step 0, and the key stores only the outcome. Before protocol version 7, it stores
  * the reply to the first read instead. Each later command is then a step with a key of its own, so a repeat gets the same replies.
  */
 final class RecordUpdate<T> {
     private final RecordCall<T, ?> call;
     private final EntityRef<RecordCommand<T>> ref;
     private final UnaryOperator<T> change;
+
+    /** The value to store if the id has no record; empty for an update. */
+    private final Optional<T> initial;
+
     private final boolean hasKey;
     private final boolean hasFingerprint;
 
-    RecordUpdate(RecordCall<T, ?> call, EntityRef<RecordCommand<T>> ref, UnaryOperator<T> change) {
+    RecordUpdate(RecordCall<T, ?> call, EntityRef<RecordCommand<T>> ref, UnaryOperator<T> change, Optional<T> initial) {
+        this.initial = initial;
         this.call = call;
         this.ref = ref;
         this.change = change;
@@ -45,12 +51,15 @@ final class RecordUpdate<T> {
     }
 
     CompletionStage<Optional<T>> start() {
-        return ask(0, replyTo -> hasKey ? new Lookup<>(replyTo) : new Get<>(replyTo.unsafeUpcast()))
+        return this.<Reply<T>>ask(
+                        0,
+                        replyTo ->
+                                hasKey ? new Lookup<>(initial.isPresent(), replyTo) : new Get<>(replyTo.unsafeUpcast()))
                 .thenCompose(reply -> onReply(reply, 0));
     }
 
-    private CompletionStage<Reply<T>> ask(int step, Function<ActorRef<Reply<T>>, RecordCommand<T>> command) {
-        return call.ask(ref, "update", step, command);
+    private <R> CompletionStage<R> ask(int step, Function<ActorRef<R>, RecordCommand<T>> command) {
+        return call.ask(ref, initial.isPresent() ? "put" : "update", step, command);
     }
 
     /** Only a reply that shows that nothing was stored leads to another attempt. */
@@ -67,7 +76,7 @@ final class RecordUpdate<T> {
         int next = reply instanceof Pending ? step : step + 1;
         Current<T> current = read instanceof CopyDiffers<T> differs ? differs.current() : (Current<T>) read;
         if (current.value().isEmpty()) {
-            return completedFuture(Optional.empty());
+            return initial.isEmpty() ? completedFuture(Optional.empty()) : create(current, next);
         } else if (!(read instanceof CopyDiffers<T> differs)) {
             return attempt(current, current.value(), next);
         } else {
@@ -87,11 +96,30 @@ final class RecordUpdate<T> {
             return refuseUnlessStored(refusal, current, step);
         }
         if (step > 0) {
-            return ask(step, replyTo -> new Replace<>(current.version(), received, value, replyTo))
+            return this.<Reply<T>>ask(step, replyTo -> new Replace<>(current.version(), received, value, replyTo))
                     .thenCompose(reply -> onReply(reply, step));
         }
+        return commit(current, received, value);
+    }
+
+    /** Reads the record again if another call has created it meanwhile. */
+    private CompletionStage<Optional<T>> create(Current<T> absent, int step) {
+        T value = initial.orElseThrow();
+        if (step == 0) {
+            return commit(absent, Optional.empty(), value);
+        }
+        return this.<Boolean>ask(step, replyTo -> new Create<>(value, replyTo))
+                .thenCompose(isNew -> isNew
+                        ? completedFuture(initial)
+                        : this.<Current<T>>ask(step + 1, Get::new).thenCompose(reply -> onReply(reply, step + 1)));
+    }
+
+    private CompletionStage<Optional<T>> commit(Current<T> current, Optional<T> received, T value) {
         Optional<Long> digest = hasFingerprint ? Optional.empty() : Optional.of(digestOf(value));
-        return ask(0, replyTo -> new Commit<>(current.version(), received, value, digest, replyTo))
+        return this.<Reply<T>>ask(
+                        0,
+                        replyTo ->
+                                new Commit<>(current.version(), received, value, digest, initial.isPresent(), replyTo))
                 .thenCompose(reply -> reply instanceof Committed<T> own && digest.equals(Optional.of(own.digest()))
                         ? completedFuture(Optional.of(own.value()))
                         : onReply(reply, 0));
@@ -110,7 +138,7 @@ final class RecordUpdate<T> {
         if (!hasKey || (step > 0 && !hasFingerprint)) {
             return failedFuture(refusal);
         }
-        return ask(step, Lookup::new)
+        return this.<Reply<T>>ask(step, replyTo -> new Lookup<>(initial.isPresent(), replyTo))
                 .thenCompose(reply -> reply instanceof Pending
                                 || (step > 0
                                         && reply instanceof Current<T> now

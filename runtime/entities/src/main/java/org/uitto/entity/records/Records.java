@@ -174,10 +174,25 @@ public final class Records<T> {
      *     modify its argument nor block. If it throws, the call fails with that exception and has no effect
      */
     public CompletionStage<Optional<T>> update(String id, UnaryOperator<T> change) {
+        return write(id, change, Optional.empty(), stored -> stored);
+    }
+
+    /**
+     * Stores a record, whether or not the id has one. It overwrites concurrent changes, so use {@link #update} for a value that is computed from the
+     * stored one. Like an update, it takes two round trips, and is rejected if it would lose a field that this process lacks.
+     */
+    public CompletionStage<Done> put(String id, T value) {
+        Objects.requireNonNull(value, "The record to put is null");
+        return write(id, stored -> value, Optional.of(value), stored -> Done.done());
+    }
+
+    private <R> CompletionStage<R> write(
+            String id, UnaryOperator<T> change, Optional<T> initial, Function<Optional<T>, R> toResult) {
         EntityRef<RecordCommand<T>> ref = refFor(id);
         CompletableFuture<Done> turn = new CompletableFuture<>();
-        CompletableFuture<Optional<T>> result =
-                run(call -> call.onExecutor(turn).thenCompose(ready -> new RecordUpdate<>(call, ref, change).start()));
+        CompletableFuture<R> result = run(call -> call.onExecutor(turn)
+                .thenCompose(ready -> new RecordUpdate<>(call, ref, change, initial).start())
+                .thenApply(toResult));
         CompletableFuture<Done> ended = result.handle((value, failure) -> Done.done());
         CompletionStage<Done> previous =
                 Objects.requireNonNullElse(lastUpdates.put(id, ended), completedFuture(Done.done()));

@@ -26,6 +26,7 @@ import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
+import org.uitto.entity.records.Sequence;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
@@ -84,6 +85,11 @@ public final class EntityRun {
     /** Returns the records that a client has. Pass the results to {@link #await}. They may fail because of a fault. */
     public <T> Records<T> records(EntityTypeKey<RecordCommand<T>> typeKey) {
         return Records.of(cluster.system().system(), typeKey);
+    }
+
+    /** Returns a new instance of a client's sequence. The kit must have {@link Sequence#entity()}. */
+    public Sequence sequence(String name) {
+        return Sequence.of(cluster.system().system(), name);
     }
 
     /** Returns all rows of a view, in order. Waits for the end of any fault that prevents that. */

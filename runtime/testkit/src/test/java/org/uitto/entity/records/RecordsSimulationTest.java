@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,7 @@ class RecordsSimulationTest {
         CREATE,
         GET,
         UPDATE,
+        PUT,
         DELETE
     }
 
@@ -61,6 +64,7 @@ class RecordsSimulationTest {
                 case CREATE -> notes.create(id, new Note(word));
                 case GET -> notes.get(id);
                 case UPDATE -> notes.update(id, this::append);
+                case PUT -> notes.put(id, new Note(word));
                 case DELETE -> notes.delete(id);
             };
         }
@@ -78,6 +82,7 @@ class RecordsSimulationTest {
                 case CREATE -> new Step<>(Optional.of(note.orElse(new Note(call.word))), note.isEmpty());
                 case GET -> new Step<>(note, note);
                 case UPDATE -> new Step<>(note.map(call::append), note.map(call::append));
+                case PUT -> new Step<>(Optional.of(new Note(call.word)), Done.done());
                 case DELETE -> new Step<>(Optional.empty(), note.isPresent());
             };
         }
@@ -145,6 +150,32 @@ class RecordsSimulationTest {
         assertTrue(answerCount.get() > 20, answerCount::toString);
     }
 
+    @Test
+    void aSequenceRepeatsNoNumberUnderFaults() {
+        EntityTestKit.of(Sequence.entity())
+                .faults(Faults.random())
+                .seeds(1, Seeds.count(2, 30))
+                .check(run -> {
+                    List<Long> numbers = new ArrayList<>();
+                    List<Sequence> instances = List.of(run.sequence("ids"), run.sequence("ids"), run.sequence("ids"));
+                    for (int round = 0; round < 20; round++) {
+                        IntStream.range(0, 3 * 70)
+                                .mapToObj(i -> instances.get(i % 3).next().handle((number, failure) -> {
+                                    assertTrue(failure == null || isTransient(failure.getCause()), "" + failure);
+                                    return failure == null && numbers.add(number);
+                                }))
+                                .toList()
+                                .forEach(run::await);
+                        run.runFor(Duration.ofMillis(run.random().below(600)));
+                    }
+                    run.settle();
+                    instances.forEach(instance -> numbers.add(run.await(instance.next())));
+
+                    assertTrue(numbers.size() > 1_000, "numbers: " + numbers.size());
+                    assertEquals(numbers.size(), Set.copyOf(numbers).size());
+                });
+    }
+
     private void script(EntityRun run) {
         history.clear();
         for (int round = 0; round < 30; round++) {
@@ -156,7 +187,7 @@ class RecordsSimulationTest {
             for (int i = 0; i < 4; i++) {
                 Kind kind = run.random().chance(0.5)
                         ? Kind.UPDATE
-                        : Kind.values()[run.random().below(7) / 2];
+                        : Kind.values()[run.random().below(9) / 2];
                 Call call = new Call(kind, id, round + "." + i);
                 Records<Note> notes = run.records(KEY)
                         .withTimeout(Duration.ofMillis(
@@ -176,6 +207,9 @@ class RecordsSimulationTest {
         assertEquals(
                 List.copyOf(run.await(run.records(KEY).getAll(IDS)).values()),
                 run.rows(ALL).stream().map(ViewRow::value).toList());
+        Map<String, Note> stored = run.await(run.records(KEY).getAll(IDS));
+        assertEquals(stored, run.await(run.records(KEY).all()));
+        assertEquals(stored, run.await(run.records(KEY).list(run.query(ALL).startingWith(""))));
     }
 
     /** Sends a call with a key, and again whatever its outcome, until it has a result. */

@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -332,6 +333,45 @@ class RecordsTest {
     }
 
     @Test
+    void putCreatesOrReplaces() {
+        users.put("dora", new User("dora@example.com", "Turku", 0));
+        assertEquals(0, pointsOf("dora"));
+        users.put("dora", new User("dora@example.com", "Turku", 3));
+        assertEquals(3, pointsOf("dora"));
+
+        IntStream.range(0, 5)
+                .mapToObj(points -> Records.of(system, User.KEY).put("raced", new User("raced", "", points)))
+                .toList()
+                .forEach(RecordsTest::join);
+        assertTrue(users.get("raced").isPresent());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPutWithAKeyHasOneOutcome(boolean hasFingerprint) {
+        String id = "put" + hasFingerprint;
+        User taken = new User("held", "", 0);
+        users.create("keeper", taken);
+
+        for (String key : List.of("creates", "replaces")) {
+            assertThrows(
+                    DuplicateKey.class,
+                    () -> keyed(key, "wrong", hasFingerprint).put(id, taken));
+            keyed(key, "right", hasFingerprint).put(id, new User(id, "", 1));
+            users.update(id, user -> user.plus(1));
+            keyed(key, "right", hasFingerprint).put(id, new User(id, "", 1));
+
+            assertThrows(
+                    IdempotencyKeyReused.class,
+                    () -> keyed(key, "other", hasFingerprint).put(id, new User(id, "", 9)));
+            assertEquals(2, pointsOf(id));
+        }
+        users.delete(id);
+        keyed("creates", "right", hasFingerprint).put(id, new User(id, "", 1));
+        assertEquals(Optional.empty(), users.get(id));
+    }
+
+    @Test
     void theAbsenceOfTheRecordIsAnOutcome() {
         BlockingRecords<User> once = users.withIdempotencyKey("key", "add");
         assertEquals(Optional.empty(), once.update("late", user -> user.plus(1)));
@@ -385,6 +425,14 @@ class RecordsTest {
                     .map(user -> user.orElseThrow().points())
                     .toList();
             assertEquals(List.of(1, 2, 2), repeats.get());
+            Supplier<Optional<User>> putAndDeleted = () -> {
+                old.withIdempotencyKey("put").put("b", new User("b", "", 1));
+                Optional<User> stored = old.get("b");
+                old.delete("b");
+                return stored;
+            };
+            assertEquals(Optional.of(new User("b", "", 1)), putAndDeleted.get());
+            assertEquals(Optional.empty(), putAndDeleted.get());
 
             join(Raft.get(node)
                     .operations()
@@ -405,6 +453,7 @@ class RecordsTest {
                         instanceof ArithmeticException;
             });
             assertEquals(List.of(1, 2, 2), repeats.get());
+            assertEquals(Optional.empty(), putAndDeleted.get());
             assertEquals(
                     3,
                     old.withIdempotencyKey("later", "add")
@@ -561,6 +610,9 @@ class RecordsTest {
         assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
         assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
 
+        refusal = assertThrows(Rejected.class, () -> callWith(Earlier.class, older -> older.put("a", new Earlier(3))));
+        assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
+
         refusal = assertThrows(Rejected.class, () -> updateWith(Dropped.class, account -> new Dropped(4)));
         assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
         assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
@@ -573,9 +625,13 @@ class RecordsTest {
     }
 
     private <R extends KryoSerializable> void updateWith(Class<R> release, UnaryOperator<R> change) {
+        callWith(release, accounts -> accounts.update("a", change));
+    }
+
+    private <R extends KryoSerializable> void callWith(Class<R> release, Consumer<BlockingRecords<R>> call) {
         ActorSystem<Void> client = start(release, Map.of("uitto.contact-points.0", address));
         try {
-            Records.of(client, RecordBehavior.<R>typeKey("Account")).blocking().update("a", change);
+            call.accept(Records.of(client, RecordBehavior.<R>typeKey("Account")).blocking());
         } finally {
             client.terminate();
         }

@@ -6,6 +6,7 @@ let session;
 
 export async function loadSession() {
   session = await get('session');
+  return session;
 }
 
 /** Quotes a word for a POSIX shell. Invisible characters become escapes, because a terminal would interpret them. */

@@ -42,7 +42,6 @@ export function duration(millis) {
 }
 
 export function heading(title, ...parents) {
-  document.title = `${title} · Uitto console`;
   return element('div.heading', parents.length > 0 && element('nav', {'aria-label': 'Breadcrumb'}, parents.map(each => [each, muted(' / ')])),
     element('h1', stored(title)));
 }
@@ -51,8 +50,22 @@ export function heading(title, ...parents) {
 export function table(columns, rows) {
   const cell = (tag, index, content) => element(columns[index].startsWith('#') ? `${tag}.number` : tag, content);
   return element('div.scroll', element('table',
-    element('thead', element('tr', columns.map((title, index) => cell('th', index, title.replace('#', ''))))),
+    element('thead', element('tr', columns.map((title, index) => cell('th', index, stored(title.replace(/^[# ]/, '')))))),
     element('tbody', rows.map(row => element('tr', row.map((content, index) => cell('td', index, content)))))));
+}
+
+/** Creates a table whose rows start with an entity's id, and end with up to `limit` fields of its state. */
+export function entityTable(type, columns, rows, previews, limit) {
+  const fields = new Map(previews.map(({id, fields: all}) => [id, new Map(all.map(({name, text}) => [name, text]))]));
+  const counts = Map.groupBy(previews.flatMap(preview => preview.fields), field => field.name);
+  const names = [...counts.keys()].filter(name => name !== 'error').sort((a, b) => counts.get(b).length - counts.get(a).length).slice(0, limit);
+  if (counts.has('error')) names.push('error');
+  const cells = id => names.map(name => element('span.field-text', {title: fields.get(id)?.get(name)}, stored(fields.get(id)?.get(name) ?? '')));
+  return [
+    // A leading space keeps the name of a field from marking a column of numbers.
+    table(['Entity', ...columns, ...names.map(name => ` ${name}`)], rows.map(([id, ...rest]) => [element('span.ids', entityLink(type, id)), ...rest, ...cells(id)])),
+    rows.some(([id]) => !fields.has(id)) && muted('The fields of some entities could not be read in time.'),
+  ];
 }
 
 /** Creates a form that opens the page at `action`, with the `fixed` parameters and those of its fields. */

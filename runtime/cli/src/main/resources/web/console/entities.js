@@ -2,7 +2,7 @@
 import {get, parameters, url} from './api.js';
 import {command} from './commands.js';
 import {
-  card, className, duration, element, empty, entityLink, error, form, heading, later, link, muted, number, pager, table, typeLink,
+  card, className, duration, element, empty, entityTable, error, form, heading, later, link, muted, number, pager, table, typeLink,
 } from './elements.js';
 import {fieldsOf, parse, tree, valuesOf} from './json.js';
 import {viewLink} from './views.js';
@@ -18,22 +18,35 @@ function goToId(name) {
 
 export function typesPage() {
   return [heading('Entities'), card(null, later(Promise.all([get('types'), get('status')]), ([{types}, {cluster}]) => types.length === 0
-    ? empty('This cluster has no entity types. An application adds them with ClusterSharding.init.')
+    ? empty('The nodes that respond run no entity types. An application adds them with ClusterSharding.init.')
     : table(['Type', '#Entities', '#Groups', 'Views', 'Go to an id'], types.map(({name, count, error: reason}) => [
       element('strong', typeLink(name)), reason ? error(reason) : number(count), cluster.groups.filter(group => group.type === name).length,
       [...new Set(cluster.views.filter(view => view.type === name).map(view => view.name))].map((view, index) => [index > 0 && ', ', viewLink(name, view)]),
       goToId(name)]))))];
 }
 
+/** Offers a field for each part of the key that was searched, and one for a further part. */
+function goToKey(name, parts) {
+  const field = (value, index) => element('input.field',
+    {name: 'key', value, required: index === 0, placeholder: index === 0 ? name : 'Next part, if any', 'aria-label': `Part ${index + 1} of the unique key ${name}`});
+  return form('/ids', {type, unique: name}, [...parts, ''].map(field), element('button.button', `Find by ${name}`));
+}
+
 export function idsPage() {
+  const unique = parameters.get('unique');
+  const key = parameters.getAll('key').filter(Boolean);
+  const page = unique ? get('owner', {type, unique, key}) : get('ids', {type, after: parameters.get('after')});
   return [
     heading(type, link('/types', 'Entities')),
-    card(null, goToId(type), later(get('ids', {type, after: parameters.get('after')}), ({ids, next}) => [
-      ids.length === 0 ? empty('No entities.') : [
-        element('ul.ids', ids.map(each => element('li', entityLink(type, each)))),
-        muted('Ids are ordered by their hash. To search or sort, use a view.')],
-      pager('after', next)])),
-    card('Commands', command('List all ids', ['ids', type]), command('Export all states', ['export', type])),
+    card(null, goToId(type),
+      later(get('status'), ({cluster}) => cluster.unique.filter(([owner]) => owner === type).map(([, name]) => goToKey(name, name === unique ? key : []))),
+      later(page, ({ids, previews, next, hint}) => [
+        ids.length === 0 ? empty(unique ? `No entity has this key. ${hint}` : 'No entities.') : [
+          entityTable(type, [], ids.map(each => [each]), previews, 4),
+          !unique && muted('Ids are ordered by their hash. To search or sort, use a view.')],
+        pager('after', next)])),
+    card('Commands', unique && command('Print this id', ['unique', type, unique, ...key]),
+      command('List all ids', ['ids', type]), command('Export all states', ['export', type])),
   ];
 }
 

@@ -1,7 +1,7 @@
 // Shows the page of the current URL, and keeps the cluster's health and the age of the data up to date.
 import {get} from './api.js';
 import {loadSession} from './commands.js';
-import {duration, element, empty, error, heading} from './elements.js';
+import {duration, element, empty, error, heading, muted, stored} from './elements.js';
 import {entityPage, idsPage, typesPage} from './entities.js';
 import {messagesPage} from './messages.js';
 import {overviewPage, verdictOf} from './overview.js';
@@ -21,8 +21,8 @@ const page = {
   '/messages': {section: '/messages', render: messagesPage},
 }[location.pathname] ?? {section: '/', render: overviewPage, isLive: true};
 
-const [main, banner, health, age, refresh] = ['page', 'alert', 'health', 'age', 'refresh'].map(id => document.getElementById(id));
-let cluster, sampledAt, readAt, failure;
+const [main, banner, health, age, refresh, place] = ['page', 'alert', 'health', 'age', 'refresh', 'cluster'].map(id => document.getElementById(id));
+let contacts, cluster, sampledAt, readAt, failure;
 
 /** Changes only the nodes that differ, which keeps the focus, the selection and open details. */
 function update(old, fresh) {
@@ -46,6 +46,16 @@ function read() {
   showFreshness();
 }
 
+/** A restored copy may have the name of its original, so an address is shown too. */
+function showPlace() {
+  const name = cluster?.names.join(', ') || 'Unknown cluster';
+  const address = contacts[0] + (contacts.length > 1 ? ` +${contacts.length - 1}` : '');
+  const content = element('span', {title: `Contact points: ${contacts.join(', ')}`}, element('strong', stored(name)), ' ', muted(address));
+  if (place.firstChild) update(place.firstChild, content);
+  else place.append(content);
+  document.title = [main.querySelector('h1')?.textContent, name, 'Uitto console'].filter(Boolean).join(' · ');
+}
+
 function showFreshness() {
   const isStale = Boolean(failure) || Date.now() - sampledAt > STALE_STATUS_MILLIS;
   const down = cluster?.nodes.filter(node => !node.up).map(node => `Node ${node.id ?? node.address} is unreachable.`) ?? [];
@@ -56,7 +66,9 @@ function showFreshness() {
     health.className = `badge ${severity}`;
     health.textContent = text;
   }
+  if (page.isLive && cluster && isStale && !main.classList.contains('stale')) update(main.firstChild, element('div.stack', page.render(cluster, true)));
   main.classList.toggle('stale', isStale);
+  showPlace();
   const millis = Date.now() - (page.isLive ? sampledAt : readAt);
   age.textContent = millis >= 0 ? `${millis > STALE_DATA_MILLIS ? 'May be stale: read' : 'Read'} ${duration(millis)} ago` : '';
 }
@@ -66,7 +78,7 @@ async function poll() {
     if (document.hidden && cluster) return;
     const status = await get('status');
     [cluster, sampledAt, failure] = [status.cluster, Date.now() - status.age_ms, null];
-    if (page.isLive) update(main.firstChild, element('div.stack', page.render(cluster)));
+    if (page.isLive) update(main.firstChild, element('div.stack', page.render(cluster, status.age_ms > STALE_STATUS_MILLIS)));
   } catch (caught) {
     failure = caught;
   } finally {
@@ -86,7 +98,8 @@ addEventListener('keydown', event => {
 });
 
 try {
-  await loadSession();
+  ({contacts} = await loadSession());
+  showPlace();
   refresh.hidden = Boolean(page.isLive);
   if (page.isLive) show(empty('Querying the nodes…'));
   else read();

@@ -2,6 +2,7 @@
 import {get} from './api.js';
 import {command} from './commands.js';
 import {badge, card, className, duration, element, empty, entityLink, error, heading, later, muted, number, stored, table} from './elements.js';
+import {fieldsOf, tree} from './json.js';
 
 export function messagesPage() {
   return [heading('Messages'), later(get('messages'), ({groups, limit}) => {
@@ -26,11 +27,17 @@ function party(address) {
   return type ? [`${type} `, entityLink(type, id)] : stored(address);
 }
 
+function content({json, text}) {
+  const value = json && fieldsOf(json).value;
+  return value ? tree(value, 2) : element('div.tree', stored(text));
+}
+
 function message(group, {id, kind, sender, receiver, class: name, error: reason}) {
   return element('article.stack.message',
     element('p', badge(kind === 'parked' || kind === 'gap' ? 'problem' : 'warning', kind), ' ',
       kind !== 'gap' && [element('strong', className(name)), muted(' from '), party(sender), muted(' to '), party(receiver)]),
     element('p.error', reason),
+    kind !== 'gap' && later(get('message', {group, id}), content),
     id.startsWith('in-') && command('Retry', ['messages', 'retry', group, id]),
     command('Discard (add --yes)', ['messages', 'discard', group, id]));
 }

@@ -8,7 +8,12 @@ const SHOWN_DETAILS = 4;
 const SHOWN_GROUPS = 12;
 const PAGES = {'parked-message': 'messages', 'delayed-message': 'messages', 'failed-view': 'views'};
 
-export function verdictOf({findings}) {
+/** Returns the severity, the text of the badge and the heading. */
+export function verdictOf({findings, groups, nodes}, isStale) {
+  const lostCount = groups.filter(group => !group.leader && !group.has_majority).length;
+  if (isStale) return {severity: 'warning', text: 'Unknown', title: 'The state of the cluster is unknown'};
+  if (!nodes.some(node => node.up)) return {severity: 'problem', text: 'Unknown', title: 'No node responds'};
+  if (lostCount > 0) return {severity: 'problem', text: 'Outage', title: `Outage: no majority in ${lostCount} of ${plural(groups.length, 'group')}`};
   for (const severity of ['problem', 'warning']) {
     const count = findings.filter(finding => finding.severity === severity).length;
     if (count > 0) return {severity, text: plural(count, severity), title: `${plural(count, severity)} ${count === 1 ? 'needs' : 'need'} attention`};
@@ -16,16 +21,15 @@ export function verdictOf({findings}) {
   return {severity: 'good', text: 'Healthy', title: 'All is well'};
 }
 
-export function overviewPage(cluster) {
-  const {severity, title} = verdictOf(cluster);
-  document.title = `${title} · Uitto console`;
+export function overviewPage(cluster, isStale) {
+  const {severity, title} = verdictOf(cluster, isStale);
   return [
     element(`div.verdict.${severity}`, element('h1', title), muted(`Connected by ${cluster.connections}`)),
     tiles(cluster),
     element('div.findings', cluster.findings.map(each => finding(each, cluster))),
-    card('Nodes', table(['Node', 'Status', 'Address', 'Uitto', '#Replicas', '#Leaders', '#Lag in entries'], cluster.nodes.map(node => [
+    card('Nodes', table(['Node', 'Status', 'Address', 'Uitto', '#Replicas', '#Leaders', '#Lag in entries', '#Logs and snapshots'], cluster.nodes.map(node => [
       element('strong', node.id ?? 'unknown'), node.up ? badge('good', 'Up') : badge('problem', 'Unreachable'), node.address,
-      node.release ?? '–', ...[node.replicas, node.leaders, node.lag].map(value => number(node.up ? value : null))]))),
+      node.release ?? '–', ...[node.replicas, node.leaders, node.lag].map(value => number(node.up ? value : null)), node.up ? node.stored : '–']))),
     cluster.groups.length > 0 && card('Groups', shortened(cluster.groups.toSorted(unhealthyFirst), SHOWN_GROUPS, groupTable)),
   ];
 }
@@ -41,7 +45,7 @@ function groupTable(groups) {
 }
 
 function tiles({nodes, groups, views, backup, findings, failed_count: failedCount}) {
-  const isKnown = nodes.some(node => node.up);
+  const isKnown = groups.length > 0;
   const tile = (label, value, isBad) => element(isBad ? 'div.card.bad' : 'div.card', element('dt', label), element('dd.number', isKnown || isBad ? value : '–'));
   const share = (label, all, isGood) => tile(label, all.length ? `${all.filter(isGood).length} of ${all.length}` : 'None', !all.every(isGood));
   const backupAge = backup && (backup.age_ms === null ? 'None yet' : `${duration(backup.age_ms)} ago`);
@@ -50,7 +54,7 @@ function tiles({nodes, groups, views, backup, findings, failed_count: failedCoun
     share('Groups with a leader', groups, group => group.leader),
     tile('Failed entities', number(failedCount), failedCount > 0),
     share('Views ready', views, isReady),
-    tile('Continuous backup', backupAge ?? 'Off', findings.some(({kind}) => kind === 'backup')));
+    tile('Continuous backup', backupAge ?? (nodes.every(node => node.up) ? 'Off' : 'Unknown'), findings.some(({kind}) => kind === 'backup')));
 }
 
 /** Returns the lines of a finding, and how many there are in total. An entity or a view gets one line, not one for each replica. */
@@ -69,7 +73,12 @@ function finding(found, cluster) {
     element('h2', title, ' ', badge(severity, severity)),
     shortened(all, SHOWN_DETAILS, some => element('ul', some.map(line => element('li', line)))),
     element('p.muted', remedy, ' ', PAGES[kind] && link(`/${PAGES[kind]}`, `Show the ${PAGES[kind]}`)),
-    words && command('Next step', words.split(' ')));
+    words && nextStep(words.split(' ')));
+}
+
+function nextStep(words) {
+  const isOption = word => word.startsWith('--');
+  return command('Next step', words.filter(word => !isOption(word)), words.filter(isOption));
 }
 
 function shortened(all, limit, render) {

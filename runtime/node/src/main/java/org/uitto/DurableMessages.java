@@ -9,6 +9,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.log.GroupId;
@@ -55,6 +56,21 @@ public final class DurableMessages {
             throw new IllegalArgumentException("The limit must be from 1 to " + MAX_LIMIT + ", but is " + limit);
         }
         return ask(group, replyTo -> new MessageCommand.GetStatus(limit, replyTo), timeout);
+    }
+
+    /**
+     * Reads a message as an operator. The group must use protocol version 7. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public CompletionStage<MessageCommand.Content> content(String group, String id, Duration timeout) {
+        return search.operatorToken(new GroupId(group), timeout)
+                .thenCompose(token -> ask(
+                        group,
+                        replyTo -> new ReadOnlyRequest(
+                                Consistency.lease(), new MessageCommand.GetContent(id, token.orElse(""), replyTo)),
+                        timeout));
     }
 
     /** Gives a parked message new attempts. Returns 1, or 0 if the inbox has no message with this {@link MessageStatus.Problem#id}. */

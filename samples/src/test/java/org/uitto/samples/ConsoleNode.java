@@ -3,6 +3,7 @@ package org.uitto.samples;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -13,6 +14,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
@@ -28,6 +30,7 @@ import org.uitto.tools.web.WebSettings;
 /** A node of the application that {@link ConsoleTest} looks at. Its stock fails on every message. */
 public final class ConsoleNode {
     static final EntityTypeKey<Command> CART = EntityTypeKey.create(Command.class, "Cart");
+    static final EntityTypeKey<Command> WISH_LIST = EntityTypeKey.create(Command.class, "WishList");
     static final Instant EXPIRY = Instant.parse("2099-01-01T00:00:00Z");
 
     /** An item whose event only the node that accepted its command can apply. */
@@ -111,6 +114,8 @@ public final class ConsoleNode {
         sharding.init(Entity.of(CART, context -> new Cart(knowsFaultyItem))
                 .withGroups(cartGroupCount)
                 .withViews(items));
+        sharding.init(Entity.of(WISH_LIST, context -> new Cart(knowsFaultyItem))
+                .withUnique(Unique.<CartState>of(WISH_LIST, "email", 1, list -> Optional.of(Key.of(list.customer())))));
         sharding.init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
         sharding.init(Entity.of(Stock.KEY, context -> new Stock(new AtomicBoolean(true))));
         WebSettings web = WebSettings.of(

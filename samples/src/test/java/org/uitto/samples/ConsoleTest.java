@@ -50,6 +50,7 @@ class ConsoleTest {
     private final List<String> proxies = new ArrayList<>();
     private Browser browser;
     private ClusterSharding sharding;
+    private ActorSystem<Void> nodeB;
     private Process nodeC;
     private String origin = "";
 
@@ -78,7 +79,7 @@ class ConsoleTest {
         }
         for (String id : ids) {
             configure(id, ports.get(ids.indexOf(id)), shared + """
-                    uitto { node = %1$s, release = test, data-directory = "%2$s/%1$s", proxy.give-up-after = 170 s, messages.max-attempts = 2 }
+                    uitto { node = %1$s, cluster = shop, release = test, data-directory = "%2$s/%1$s", proxy.give-up-after = 170 s, messages.max-attempts = 2 }
                     uitto.journal { segment-size = 1 MiB, reserve = 1 MiB }
                     uitto.backup { location = "%2$s/backups", interval = 10 s }
                     """.formatted(id, folder));
@@ -88,7 +89,7 @@ class ConsoleTest {
                 0,
                 "uitto.proxy.give-up-after = 60 s, uitto.contact-points = [\"127.0.0.1:" + ports.get(0) + "\"]");
         nodeC = startProcess("c", ConsoleNode.class.getName(), "c.conf");
-        startNode("b");
+        nodeB = startNode("b");
         sharding = ClusterSharding.get(startNode("a"));
         browser = Browser.start();
         started.push(browser);
@@ -120,6 +121,7 @@ class ConsoleTest {
         pagesThroughIds();
         opensAnEntityByKeyboard();
         queriesAView();
+        findsAnEntityByAUniqueKey();
         keepsStoredTextAsText();
         assertEquals(List.of(), browser.errors());
         explainsInvalidInput();
@@ -127,11 +129,15 @@ class ConsoleTest {
         showsFailedEntities();
         survivesTheLossOfANode();
 
+        open("/", "attention");
         console.destroy();
         browser.await("document.querySelector('#alert').innerText.includes('stale. The console does not respond')");
         assertEquals(List.of("Unknown"), texts("#health"));
+        assertEquals(List.of("The state of the cluster is unknown"), texts("h1"));
+        picture("unknown");
         showsNoDataWithoutAnOperatorCertificate();
         servesTheClusterPageBehindATlsProxy();
+        headsALostMajorityAsAnOutage();
     }
 
     private void pagesThroughIds() throws IOException {
@@ -139,6 +145,10 @@ class ConsoleTest {
         picture("types");
         click("main a", "Next page");
         picture("ids");
+        assertEquals(List.of("Entity", "customer", "totalCents", "lines"), texts("th"));
+        awaitText("ben", "1 item");
+        browser.await(
+                "document.querySelector('#cluster strong').innerText == 'shop' && document.title.includes('shop')");
         List<String> ids = new ArrayList<>(texts(".ids a"));
         click("[rel=next]", "First page");
         ids.addAll(texts(".ids a"));
@@ -168,8 +178,32 @@ class ConsoleTest {
         browser.press("/", "anna", Keys.TAB, "2000", Keys.TAB, "5000", Keys.TAB, " ", Keys.ENTER);
         awaitText("--descending", "Teapot");
         assertEquals(List.of("cart-50", "cart-40", "cart-10", "cart-30", "cart-20"), texts("td:first-child"));
+        assertEquals(List.of("5000", "4000", "4450", "3000", "2000"), texts("td:last-child"));
         picture("query");
         assertEquals(5, runShownCommand().lines().count());
+    }
+
+    private void findsAnEntityByAUniqueKey() throws IOException {
+        String id = "0b9c1d2e-7f3a-4c58-9e61-2d4b8a7c5f10";
+        sharding.entityRefFor(ConsoleNode.WISH_LIST, id)
+                .<Done>ask(replyTo -> new Add(new Added("anna@example.com", "Teapot", 1), replyTo), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+        open("/ids?type=WishList", "Find by email");
+        browser.press("/", Keys.TAB, Keys.TAB, "anna@example.com", Keys.ENTER);
+        awaitText("Print this id", id, "Find by email");
+        picture("unique");
+        assertEquals(id, runShownCommand().strip());
+        open("/ids?type=WishList&unique=email&key=ben", "No entity has this key");
+    }
+
+    private void headsALostMajorityAsAnOutage() throws IOException {
+        ActorSystems.stop(nodeB);
+        startConsole("operator");
+        awaitText("Outage: no majority in 6 of 6 groups", "Groups without a leader");
+        picture("outage");
+        assertEquals(List.of("Outage"), texts("#health"));
+        assertTrue(texts("[data-kind=no-leader] code").get(0).endsWith("groups --nodes --config operator.conf"));
     }
 
     private void keepsStoredTextAsText() throws IOException {
@@ -200,6 +234,7 @@ class ConsoleTest {
                 "Reserve from Order order-1 to Stock tea",
                 "A bug",
                 "messages retry entities-Stock in-");
+        awaitText("\"order-1\"");
         picture("messages");
     }
 
@@ -233,6 +268,7 @@ class ConsoleTest {
         for (String page : List.of("/types?", "/ids?", "/entity?", "/entity?events=on&", "/query?")) {
             open(page + "type=Cart&id=cart-10&view=items-by-customer", "operator's certificate");
         }
+        open("/messages", "A bug", "operator's certificate");
         browser.text("localStorage.clear()");
         open("/", "The secret is missing");
     }

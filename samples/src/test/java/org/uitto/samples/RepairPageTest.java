@@ -7,6 +7,7 @@ import static org.uitto.samples.ErasurePageTest.move;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.internal.testing.OneNode;
+import org.uitto.internal.testing.Waiting;
 import org.uitto.samples.ErasurePageTest.Address;
 import org.uitto.samples.ErasurePageTest.Customer;
 import org.uitto.tools.server.LoopbackPorts;
@@ -85,6 +87,43 @@ class RepairPageTest {
             entity(node, "--delete", "--yes", codeIn(entity(node, "--delete")));
             assertRuns(node, 1, "does not exist", "entity", "Customer", "anna", "--delete");
         }
+    }
+
+    @Test
+    void aCodeIsNotValidInARestoredCopy(@TempDir Path original, @TempDir Path copy) throws IOException {
+        String backup = original.resolve("all.backup").toString();
+        String code;
+        try (NodeInThisProcess node = start(original, settingsIn(original))) {
+            move(node, "anna", "1 High Street");
+            code = codeIn(entity(node, "--delete"));
+            assertRuns(node, 0, "", "backup", "all", backup);
+        }
+        Config settings = settingsIn(copy);
+        Path file = Files.writeString(
+                copy.resolve("a.conf"),
+                settings.root()
+                        .withOnlyKey("uitto")
+                        .withFallback(settings.root().withOnlyKey("pekko"))
+                        .render(ConfigRenderOptions.concise()));
+        CommandRun restore = CommandRun.of("restore", backup, "--config", file.toString());
+        assertEquals(0, restore.exitCode(), restore::toString);
+
+        try (NodeInThisProcess node = start(copy, settings)) {
+            Waiting.await().untilAsserted(() -> assertTrue(entity(node).contains("1 High Street")));
+            assertRuns(node, 1, "another cluster", "entity", "Customer", "anna", "--delete", "--yes", code);
+            entity(node, "--delete", "--yes", codeIn(entity(node, "--delete")));
+        }
+    }
+
+    private static Config settingsIn(Path folder) {
+        return ConfigFactory.parseString(ErasurePageTest.REGISTRATIONS)
+                .withFallback(OneNode.patientSettings(folder, LoopbackPorts.one()));
+    }
+
+    private static NodeInThisProcess start(Path folder, Config settings) throws IOException {
+        NodeInThisProcess node = NodeInThisProcess.start(folder, settings);
+        ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
+        return node;
     }
 
     private static String codeIn(String preview) {

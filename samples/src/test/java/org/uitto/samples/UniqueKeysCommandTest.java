@@ -69,6 +69,27 @@ class UniqueKeysCommandTest {
     }
 
     @Test
+    void anOperatorFindsTheOwnerOfAKeyOfAnyKind() throws IOException {
+        Unique<Address> house = Unique.of(
+                Customer.KEY,
+                "house",
+                1,
+                address -> Optional.of(Key.of("house", address.street().length())));
+        try (NodeInThisProcess node = start(STREET, house)) {
+            move(node, "anna", "High Street");
+            move(node, "bert", "42");
+
+            assertRuns(node, 0, "anna", "unique", "Customer", "street", "HIGH STREET");
+            assertRuns(node, 0, "bert", "unique", "Customer", "street", "42");
+            assertRuns(node, 0, "\"id\":\"anna\"", "unique", "Customer", "house", "house", "11", "--json");
+            assertRuns(node, 1, "No Customer has the house", "unique", "Customer", "house", "house", "\"11\"");
+            assertRuns(node, 1, "as the application computes it", "unique", "Customer", "street", "High Street");
+            assertRuns(node, 2, "The constraints are [", "unique", "Customer", "road", "42");
+            assertRuns(node, 2, "with the parts of a key", "unique", "Customer", "street");
+        }
+    }
+
+    @Test
     void anOperatorFindsDuplicatesErasesAKeyAndRemovesTheConstraint() throws IOException {
         try (NodeInThisProcess node = start()) {
             move(node, "anna", "High Street");
@@ -86,6 +107,7 @@ class UniqueKeysCommandTest {
                     """;
             assertTrue(Files.readString(Path.of("../docs/guide/unique-keys.md")).contains(listing));
             assertRuns(node, 1, listing, "unique", "Customer");
+            assertRuns(node, 1, "2 entities had this key", "unique", "Customer", "street", "HIGH STREET");
             assertRuns(node, 1, "duplicate key (2)", "status");
             assertRuns(node, 1, "cannot be split", "split", Customer.KEY.group(), "--yes");
             for (String street : List.of("qwxzvk", "Low Street")) {

@@ -32,7 +32,7 @@ class RequestAuthorizationTest {
     /** A node that requires an operator's certificate refuses these without a login. */
     private static final String OPERATOR = """
         KeeperMessage.GetEntries KeeperMessage.GetExtent KeeperMessage.GetPiece
-        MessageCommand.Discard
+        MessageCommand.Discard MessageCommand.GetContent
         RebuildCommand.Export RebuildCommand.Inspect RebuildCommand.Repair
         Fence RecoveryMessage.BeginAgain RecoveryMessage.Identify RecoveryMessage.JoinAnew
         RegistryMessage.Update

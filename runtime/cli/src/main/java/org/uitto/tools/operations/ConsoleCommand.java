@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
 import org.uitto.tools.commandline.ApplicationSettings;
@@ -11,6 +12,7 @@ import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.console.ConsoleServer;
+import org.uitto.tools.console.QueryString;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,6 +50,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         ConsoleMonitor monitor = new ConsoleMonitor(Raft.get(system), cluster.timeout());
         ConsoleEntities entities = new ConsoleEntities(system, monitor);
         JsonLine session = new JsonLine()
+                .put("contacts", Raft.get(system).operations().contacts())
                 .put("program", program())
                 .put(
                         "options",
@@ -56,27 +59,19 @@ public final class ConsoleCommand implements Callable<Integer> {
                                 .orElse(List.of()));
         CountDownLatch terminated = new CountDownLatch(1);
         system.classicSystem().registerOnTermination((Runnable) terminated::countDown);
-        try (ConsoleServer server = new ConsoleServer(
-                port,
-                Map.of(
-                        "/api/session",
-                        query -> session,
-                        "/api/status",
-                        query -> monitor.status(),
-                        "/api/messages",
-                        query -> monitor.messages(),
-                        "/api/types",
-                        query -> entities.types(),
-                        "/api/ids",
-                        entities::ids,
-                        "/api/entity",
-                        entities::entity,
-                        "/api/last-good-state",
-                        entities::lastGoodState,
-                        "/api/events",
-                        entities::events,
-                        "/api/query",
-                        entities::rows))) {
+        Map<String, Function<QueryString, JsonLine>> endpoints = Map.ofEntries(
+                Map.entry("/api/session", query -> session),
+                Map.entry("/api/status", query -> monitor.status()),
+                Map.entry("/api/messages", query -> monitor.messages()),
+                Map.entry("/api/message", entities::messageContent),
+                Map.entry("/api/types", query -> entities.types()),
+                Map.entry("/api/ids", entities::ids),
+                Map.entry("/api/owner", entities::owner),
+                Map.entry("/api/entity", entities::entity),
+                Map.entry("/api/last-good-state", entities::lastGoodState),
+                Map.entry("/api/events", entities::events),
+                Map.entry("/api/query", entities::rows));
+        try (ConsoleServer server = new ConsoleServer(port, endpoints)) {
             spec.commandLine().getOut().println(server.link());
             spec.commandLine()
                     .getErr()

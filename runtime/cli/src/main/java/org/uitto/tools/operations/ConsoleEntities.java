@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.uitto.Raft;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityInspection;
@@ -18,11 +19,14 @@ import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
+import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.rebuild.ExportPage;
 import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.kryo.StoredValue;
+import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.console.ConsoleServer;
 import org.uitto.tools.console.QueryString;
@@ -74,7 +78,66 @@ final class ConsoleEntities {
         EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FOURTH);
         await(login(key));
         EntityPage page = await(sharding.entityIds(key, request.optional("after"), PAGE_SIZE, timeout));
-        return new JsonLine().put("ids", page.entityIds()).put("next", page.next());
+        return new JsonLine()
+                .put("ids", page.entityIds())
+                .put("previews", previews(key, page.entityIds()))
+                .put("next", page.next());
+    }
+
+    /** Returns the owner of a unique key as a page of {@link #ids}. */
+    JsonLine owner(QueryString request) {
+        EntityTypeKey<?> key = keyOf(request, ProtocolVersion.SIXTH);
+        request.required("key");
+        List<String> ids = new UniqueKeySearch(EntityInspection.constraintsOf(system, key), timeout)
+                .ownerOf(request.required("unique"), request.all("key")).stream()
+                        .toList();
+        return new JsonLine()
+                .put("ids", ids)
+                .put("previews", previews(key, ids))
+                .put("next", null)
+                .put("hint", UniqueKeySearch.HINT);
+    }
+
+    /** Returns those that are read in time, so that large states or an unavailable group do not cost the list. */
+    private List<JsonLine> previews(EntityTypeKey<?> key, List<String> ids) {
+        if (ClusterOptions.refusal(monitor.view(), key, ProtocolVersion.FIFTH).isPresent()) {
+            return List.of();
+        }
+        return EntityInspection.exportOf(system, key)
+                .states(ids)
+                .mapConcat(ExportPage::lines)
+                .map(StatePreview::of)
+                .takeWithin(timeout.dividedBy(3))
+                .recoverWithRetries(1, Throwable.class, Source::empty)
+                .runWith(Sink.seq(), system)
+                .toCompletableFuture()
+                .join();
+    }
+
+    /** Returns a pending message as the {@code json} of a view's row, which only groups of entities write, and as {@code text}. */
+    JsonLine messageContent(QueryString request) {
+        ClusterView view = monitor.view();
+        GroupId group = new GroupId(request.required("group"));
+        view.notFoundMessage(group).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
+        if (UpgradePlan.agreedVersion(view, group) < ProtocolVersion.SEVENTH) {
+            return new JsonLine()
+                    .put(
+                            "text",
+                            "Showing the content needs protocol version 7. Update all nodes, then run \"uitto upgrade\".");
+        }
+        MessageCommand.Content content =
+                await(Raft.get(system).operations().messages().content(group.value(), request.required("id"), timeout));
+        return new JsonLine()
+                .put("text", content.text())
+                .put(
+                        "json",
+                        SliceOwners.typeOf(group.value())
+                                .filter(type -> content.payload().length > 0)
+                                .map(type -> await(
+                                        EntityInspection.exportOf(system, EntityTypeKey.create(Object.class, type))
+                                                .value(content.payload()))));
     }
 
     JsonLine entity(QueryString request) {
@@ -130,6 +193,10 @@ final class ConsoleEntities {
                 .join();
         return new JsonLine()
                 .put("lines", collect(export.rows(Source.from(page.rows())).mapConcat(ExportPage::lines), timeout))
+                .put(
+                        "previews",
+                        previews(
+                                key, page.rows().stream().map(ViewRow::entityId).toList()))
                 .put("next", page.next());
     }
 

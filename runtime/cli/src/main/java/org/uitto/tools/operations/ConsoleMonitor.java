@@ -5,14 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.DurableMessages;
 import org.uitto.Raft;
 import org.uitto.backup.BackupStatus;
+import org.uitto.concurrent.internal.StageResults;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
@@ -38,11 +41,12 @@ final class ConsoleMonitor {
 
     private record Sample(TimestampedClusterView cluster, JsonLine json, long nanos) {}
 
-    private record Backlog(List<JsonLine> groups, List<Finding> findings, long nanos) {}
+    private record Backlog(List<JsonLine> groups, List<Finding> findings, Set<GroupId> led, long nanos) {}
 
     private final Raft raft;
     private final Duration timeout;
     private final ClusterStatusQuery query;
+    private volatile List<String> clusterNames = List.of();
     private @Nullable CompletableFuture<Sample> sampling;
     private volatile @Nullable Sample latest;
     private volatile @Nullable Backlog latestBacklog;
@@ -105,20 +109,45 @@ final class ConsoleMonitor {
                 .join();
         backups.ifPresent(status -> findings.addAll(Kind.BACKUP.ofAll(backupWarnings(status))));
         findings.addAll(messageFindings(view));
+        if (view.groups().isEmpty() && !view.replies().isEmpty()) {
+            findings.add(Kind.UNCHECKED.of("The nodes that respond have not started any group."));
+        }
         Sample before = latest;
         TimestampedClusterView earlier =
                 before != null && since(before.nanos()).compareTo(MAX_AGE) < 0 ? before.cluster() : now;
         JsonLine json = new ConsoleOverview(view)
                 .toJson(findings, GroupRates.of(now, earlier), backups)
+                .put("names", clusterNames(view))
                 .put("connections", raft.operations().connections().text());
         Sample sample = new Sample(now, json, nanos);
         latest = sample;
         return sample;
     }
 
+    /** Asks the nodes, because the console's own settings may name any cluster. Keeps the last names while no node reports one. */
+    private List<String> clusterNames(ClusterView view) {
+        Map<String, Integer> versions = new TreeMap<>();
+        view.replicas()
+                .forEach(replica ->
+                        versions.put(replica.contact(), replica.status().group().version()));
+        List<String> names = StageResults.successful(
+                        versions.keySet(),
+                        node -> raft.operations().census().clusterName(node, versions.getOrDefault(node, 0), timeout))
+                .toCompletableFuture()
+                .join()
+                .values()
+                .stream()
+                .flatMap(Optional::stream)
+                .distinct()
+                .sorted()
+                .toList();
+        clusterNames = names.isEmpty() ? clusterNames : names;
+        return clusterNames;
+    }
+
     /** Waits only briefly for the backlog, so that many groups, or a slow one, do not delay the rest of a sample. */
     private List<Finding> messageFindings(ClusterView view) {
-        if (readingBacklog.isDone() && backlogWithin(MESSAGES_INTERVAL).isEmpty()) {
+        if (readingBacklog.isDone() && backlogWithin(MESSAGES_INTERVAL, view).isEmpty()) {
             readingBacklog = CompletableFuture.runAsync(
                     () -> readBacklog(view), task -> DaemonThreads.start("console-messages", task));
             readingBacklog
@@ -126,14 +155,22 @@ final class ConsoleMonitor {
                     .completeOnTimeout(null, INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
-        return backlogWithin(MESSAGES_INTERVAL.plus(MAX_AGE))
+        return backlogWithin(MESSAGES_INTERVAL.plus(MAX_AGE), view)
                 .map(Backlog::findings)
                 .orElse(List.of(Kind.UNCHECKED.of("The messages of the groups are still being read.")));
     }
 
-    private Optional<Backlog> backlogWithin(Duration age) {
+    private static Set<GroupId> ledGroups(ClusterView view) {
+        return view.groups().stream()
+                .filter(group -> view.leader(group).isPresent())
+                .collect(Collectors.toSet());
+    }
+
+    /** A backlog says nothing about a group that has got its leader since. */
+    private Optional<Backlog> backlogWithin(Duration age, ClusterView view) {
         return Optional.ofNullable(latestBacklog)
-                .filter(backlog -> since(backlog.nanos()).compareTo(age) < 0);
+                .filter(backlog -> since(backlog.nanos()).compareTo(age) < 0
+                        && backlog.led().containsAll(ledGroups(view)));
     }
 
     private static List<String> backupWarnings(BackupStatus status) {
@@ -182,7 +219,7 @@ final class ConsoleMonitor {
                         Kind.UNCHECKED.of("The messages of " + group + " are unknown: " + ConsoleServer.describe(e)));
             }
         });
-        Backlog backlog = new Backlog(groups, findings, System.nanoTime());
+        Backlog backlog = new Backlog(groups, findings, ledGroups(view), System.nanoTime());
         latestBacklog = backlog;
         return backlog;
     }

@@ -2,6 +2,7 @@ package org.uitto.tools.operations;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,11 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.uitto.backup.BackupStatus;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.ViewStatus;
+import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ClusterView.Replica;
@@ -36,6 +41,16 @@ record ConsoleOverview(ClusterView view) {
                 .put("nodes", nodes())
                 .put("groups", groups.stream().map(this::group).toList())
                 .put("views", views())
+                .put(
+                        "unique",
+                        view.replicas().stream()
+                                .flatMap(replica -> replica.status().views().stream())
+                                .filter(ViewStatus::isUnique)
+                                .map(status -> List.of(
+                                        status.entityType(),
+                                        status.name().substring(ViewStatus.UNIQUE_PREFIX.length())))
+                                .distinct()
+                                .toList())
                 .put(
                         "failed_count",
                         view.byGroup().values().stream()
@@ -126,6 +141,12 @@ record ConsoleOverview(ClusterView view) {
                                         replica.status().group().version())))
                 .put("replicas", replicas.size())
                 .put(
+                        "stored",
+                        BackupText.size(replicas.stream()
+                                .map(replica -> replica.status().group().log())
+                                .mapToLong(log -> log.lengthBytes() + log.snapshotBytes())
+                                .sum()))
+                .put(
                         "leaders",
                         replicas.stream()
                                 .filter(replica -> view.leader(replica.group()).equals(Optional.of(replica)))
@@ -145,9 +166,21 @@ record ConsoleOverview(ClusterView view) {
                 .put("type", SliceOwners.typeOf(rates.group().value()))
                 .put("leader", rates.leader().map(Replica::node))
                 .put("voters", view.members(rates.group()).map(known -> known.voters()))
+                .put("has_majority", hasMajority(rates.group()))
                 .put("writes", rates.writesPerSecond())
                 .put("lag", rates.slowest().map(PeerStatus::lagEntries))
                 .put("problems", rates.problems());
+    }
+
+    /** Returns whether a majority of the voters respond, and have not halted. */
+    private boolean hasMajority(GroupId group) {
+        Set<NodeId> running = view.byGroup().getOrDefault(group, List.of()).stream()
+                .filter(replica -> replica.status().group().role() != GroupStatus.Role.HALTED)
+                .map(Replica::node)
+                .collect(toSet());
+        return view.members(group)
+                .filter(members -> !members.voters().isEmpty() && members.isQuorum(running))
+                .isPresent();
     }
 
     private List<JsonLine> views() {

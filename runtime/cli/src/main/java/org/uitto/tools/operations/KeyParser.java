@@ -98,6 +98,20 @@ final class KeyParser {
         return parts.subList(prefix.length, parts.size()).toArray();
     }
 
+    /** Returns every value that {@code text} can mean where no stored key shows the kind. Text in double quotes is only a string. */
+    static List<@Nullable Object> meaningsOf(String text) {
+        List<@Nullable Object> meanings = new ArrayList<>();
+        if (text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")) {
+            meanings.add(unquote(text));
+        } else {
+            KINDS.forEach(kind -> kind.parse(text).ifPresent(meanings::add));
+            if (text.equals("null")) {
+                meanings.add(null);
+            }
+        }
+        return meanings;
+    }
+
     private static Instant parseTime(String text) {
         if (RestoreTime.lacksDirection(text)) {
             throw new IllegalArgumentException("A key can be in the future, so a duration needs \"ago\".");

@@ -1,6 +1,8 @@
 package org.uitto.tools.operations;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -10,18 +12,33 @@ import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.terminal.LineEscaper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code unique}: shows the unique constraints of an entity type with their duplicates, and allows the removal of one. */
+/** {@code unique}: shows the unique constraints of an entity type with their duplicates, finds the owner of a key, and allows the removal of one. */
 @Command(
         name = "unique",
         description =
-                "Lists the unique constraints of an entity type, and the entities with duplicate keys. Exits with 1 if there are any.")
+                "Lists the unique constraints of an entity type, and the entities with duplicate keys. Exits with 1 if there are any. With NAME and a key, prints the id of the entity that has the key.")
 public final class UniqueKeysCommand extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "TYPE", description = "The name of the entity type.")
     private String type = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "The constraint in which to look up a key.")
+    private @Nullable String searched;
+
+    @Parameters(
+            index = "2..*",
+            paramLabel = "PART",
+            description = "The parts of the key, as the application computes it.")
+    private List<String> parts = new ArrayList<>();
 
     @Option(
             names = "--allow-removal",
@@ -32,15 +49,32 @@ public final class UniqueKeysCommand extends ClusterCommand {
 
     @Override
     public Integer call() {
+        if (searched != null && (parts.isEmpty() || removable != null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "Give NAME with the parts of a key, and without --allow-removal.");
+        }
         return cluster.withEntityType(type, this::fail, (system, key) -> {
             UniqueClient client = EntityInspection.constraintsOf(system, key);
             try {
+                if (searched != null) {
+                    return find(client, searched);
+                }
                 return removable == null ? list(client) : allowRemoval(client, removable);
             } catch (CompletionException e) {
                 return fail(String.valueOf(
                         Objects.requireNonNullElse(e.getCause(), e).getMessage()));
             }
         });
+    }
+
+    private int find(UniqueClient client, String name) {
+        Optional<String> owner = new UniqueKeySearch(client, cluster.timeout()).ownerOf(name, parts);
+        if (owner.isEmpty()) {
+            return fail(
+                    "No " + type + " has the " + name + " " + JsonWriter.toJson(parts) + ". " + UniqueKeySearch.HINT);
+        }
+        print(LineEscaper.ofData(owner.get()), json(name).put("id", owner.get()));
+        return ExitCode.OK;
     }
 
     private int allowRemoval(UniqueClient client, String name) {

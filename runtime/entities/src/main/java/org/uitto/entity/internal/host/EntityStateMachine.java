@@ -385,6 +385,8 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             onSignal(entities, signaled.signal());
         } else if (notice instanceof ReplicaNotice.Elected elected) {
             mailboxes = (Mailboxes<EntityCommand<Command>>) elected.mailboxes();
+        } else if (notice instanceof ReplicaNotice.LineageChanged changed && rebuilds != null) {
+            rebuilds.onLineage(changed.lineage());
         } else if (notice instanceof ReplicaNotice.Stopped) {
             onStopped(entities);
             unique.onStateDiscarded();

@@ -2,6 +2,7 @@ package org.uitto.entity.internal.rebuild;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.entity.EntityIdSource;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.Key;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Chunk;
 import org.uitto.entity.internal.rebuild.RebuildCommand.EventRange;
@@ -75,27 +77,44 @@ public final class EntityExport {
 
     /** Streams one JSON object for each of the {@link #ids} that still exists. */
     public Source<ExportPage, NotUsed> states() {
+        return statesOf(ids().map(ExportPage::lines));
+    }
+
+    /** Streams one JSON object for each of {@code entityIds} that exists, in the order of their slices. */
+    public Source<ExportPage, NotUsed> states(Collection<String> entityIds) {
+        return statesOf(Source.single(entityIds.stream()
+                .distinct()
+                .sorted(Comparator.comparingInt(key::sliceOf))
+                .toList()));
+    }
+
+    private Source<ExportPage, NotUsed> statesOf(Source<List<String>, NotUsed> lists) {
         // The disk store loads all entities of a request, so a request names at most twice as many as the last reply
         // had room for.
         AtomicInteger limit = new AtomicInteger(1);
-        return ids().map(ExportPage::lines)
-                .flatMapConcat(ids -> pages(0, ids.size() - 1, position -> {
-                    int from = position.intValue();
-                    List<String> some = List.copyOf(ids.subList(from, Math.min(ids.size(), from + limit.get())));
-                    return client.export(layout -> client.ownerOf(layout, key.sliceOf(some.get(0))), new States(some))
-                            .thenApply(page -> {
-                                int count = (int) page.next();
-                                limit.updateAndGet(
-                                        last -> count == some.size() ? Math.max(last, 2 * count) : 2 * count);
-                                return Pair.create(position + count, pageOf(page, progressAt(some.get(count - 1))));
-                            });
-                }));
+        return lists.flatMapConcat(ids -> pages(0, ids.size() - 1, position -> {
+            int from = position.intValue();
+            List<String> some = List.copyOf(ids.subList(from, Math.min(ids.size(), from + limit.get())));
+            return client.export(layout -> client.ownerOf(layout, key.sliceOf(some.get(0))), new States(some))
+                    .thenApply(page -> {
+                        int count = (int) page.next();
+                        limit.updateAndGet(last -> count == some.size() ? Math.max(last, 2 * count) : 2 * count);
+                        return Pair.create(position + count, pageOf(page, progressAt(some.get(count - 1))));
+                    });
+        }));
     }
 
     /** Returns the line of one entity in {@link #states}; empty if it does not exist. */
     public CompletionStage<Optional<String>> state(String entityId) {
         return client.export(layout -> client.ownerOf(layout, key.sliceOf(entityId)), new States(List.of(entityId)))
                 .thenApply(page -> page.text().lines().findFirst());
+    }
+
+    /** Returns a serialized value as the JSON of a row of {@link #rows}. */
+    public CompletionStage<String> value(byte[] storedValue) {
+        Rows row = new Rows(List.of(""), List.of(Key.of("").toBytes()), List.of(storedValue));
+        return client.export(layout -> key.group(), row)
+                .thenApply(page -> page.text().strip());
     }
 
     /** Streams one JSON object for each row of a view, which a node writes with the application's classes. The pages have no progress. */

@@ -32,6 +32,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
+import org.uitto.log.Lineage;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicaSignal;
@@ -67,6 +68,7 @@ public final class RebuildHandler<Command> {
     private final InspectionHandler inspections;
     private final ExportHandler exports;
     private final Map<String, ReplayJob<Command>> jobs = new HashMap<>();
+    int historyId = Lineage.NO_ID;
     private long appliedIndex;
     private boolean hasLoggedRunningImport;
 
@@ -92,6 +94,10 @@ public final class RebuildHandler<Command> {
         return command instanceof RebuildCommand
                 || command instanceof SplitCommand.GetLayout
                 || (command instanceof EntityCommand.GetGroups<?> query && !query.settles());
+    }
+
+    public void onLineage(Lineage lineage) {
+        historyId = lineage.currentId();
     }
 
     public void onSignal(ReplicaSignal signal) {

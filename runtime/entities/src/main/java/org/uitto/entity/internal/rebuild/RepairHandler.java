@@ -90,7 +90,7 @@ public final class RepairHandler<Command> {
         String code = codeOf(repair, record);
         require(
                 repair.code().orElse(code).equals(code),
-                "the entity or the requested change is not the same as in the preview. Look at the difference again");
+                "the entity or the requested change is not the same as in the preview, or that was made in another cluster. Look at the difference again");
         Plan plan = repair.json().isPresent()
                 ? replacement(id, record, repair.json().get(), isImportOpen)
                 : new Plan(
@@ -115,12 +115,17 @@ public final class RepairHandler<Command> {
                 .thenReply(repair.replyTo(), after -> new RepairReply(Status.CHANGED, "", List.of(), code));
     }
 
-    /** Includes the state, because a rebuild, another repair or a new life can change it under the same sequence number. */
+    /**
+     * Includes the state, because a rebuild, another repair or a new life can change it under the same sequence number. The history and the
+     * cluster's name keep a code from working in a restored copy.
+     */
     private String codeOf(Repair<Command> repair, EntityRecord record) throws KryoSerializationException {
         Object state = record instanceof FailedEntityRecord failed
                 ? failed.lastState()
                 : StoredValue.of(record.serialized(codec));
         String digested = JsonWriter.toJson(List.of(
+                context.system().settings().config().getString("uitto.cluster"),
+                rebuilds.historyId,
                 rebuilds.key.name(),
                 repair.entityId(),
                 repair.json(),

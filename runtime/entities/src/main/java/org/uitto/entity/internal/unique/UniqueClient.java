@@ -51,10 +51,15 @@ public final class UniqueClient {
 
     /** Waits for an index that is being built during the first half of the timeout, so that the caller learns the reason. */
     public CompletionStage<Optional<String>> lookup(Unique<?> constraint, Key key, Duration timeout) {
+        return lookup(constraint.name(), constraint.version(), key, timeout);
+    }
+
+    /** Like {@link #lookup(Unique, Key, Duration)}, for a caller without the application's classes. */
+    public CompletionStage<Optional<String>> lookup(String name, int version, Key key, Duration timeout) {
         CompletableFuture<Optional<String>> result = new CompletableFuture<>();
         byte[] bytes = key.toBytes();
         poll(
-                replyTo -> new UniqueCommand.Lookup<>(constraint.name(), constraint.version(), bytes, replyTo),
+                replyTo -> new UniqueCommand.Lookup<>(name, version, bytes, replyTo),
                 node.nanoTime(),
                 timeout,
                 timeout,

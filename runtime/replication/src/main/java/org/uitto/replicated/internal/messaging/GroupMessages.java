@@ -180,6 +180,9 @@ public final class GroupMessages {
                     state,
                     query.replyTo(),
                     new MessageCommand.Routes(placementOf(state).routes().get()));
+        } else if (command instanceof MessageCommand.GetContent query) {
+            return reply(
+                    state, query.replyTo(), MessageAdministration.contentOf(tableOf(state), query, context.system()));
         } else if (command instanceof MessageCommand.GetPeers query) {
             MessageTable table = tableOf(state);
             return reply(

@@ -11,6 +11,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.MessageStatus.Kind;
@@ -27,6 +30,9 @@ final class MessageAdministration {
     private static final Pattern ID = Pattern.compile("(in|out|gap)-(\\d{1,18})");
     private static final Map<String, RowKind> KINDS =
             Map.of("in", MessageTable.INBOX, "out", MessageTable.OUTBOX, "gap", MessageTable.GAPS);
+
+    private static final int MAX_CONTENT_BYTES = 16 << 10;
+    private static final int MAX_CONTENT_CHARS = 2_000;
 
     private final MessagingContext context;
     private final Relay relay;
@@ -89,6 +95,34 @@ final class MessageAdministration {
                         message.receiver().toString(),
                         StoredValue.ofBytes(message.payload(), context.codec).className(context.codec),
                         error));
+    }
+
+    /** Serves a read, whose reply never enters the log. */
+    static MessageCommand.Content contentOf(
+            MessageTable table, MessageCommand.GetContent query, ActorSystem<?> system) {
+        Optional<String> refusal = OperatorAccess.get(system).tokenRefusal(query.token());
+        if (refusal.isPresent()) {
+            return new MessageCommand.Content(new byte[0], refusal.get() + ".");
+        }
+        Matcher id = ID.matcher(query.id());
+        byte[] row = id.matches() && !id.group(1).equals("gap")
+                ? table.get(Objects.requireNonNull(KINDS.get(id.group(1))), Long.parseLong(id.group(2)))
+                : null;
+        byte[] payload = row == null ? new byte[0] : Message.ofBytes(row).payload();
+        if (payload.length == 0) {
+            return new MessageCommand.Content(payload, "The message has been delivered, stashed or discarded.");
+        }
+        KryoCodec codec = KryoCodec.get(system);
+        String text;
+        try {
+            text = String.valueOf(StoredValue.ofBytes(payload, codec).value(codec));
+        } catch (Throwable e) {
+            text = "The leader cannot read the message: "
+                    + ApplicationExceptionPolicy.describe(ApplicationExceptionPolicy.contain(e));
+        }
+        return new MessageCommand.Content(
+                payload.length > MAX_CONTENT_BYTES ? new byte[0] : payload,
+                text.length() > MAX_CONTENT_CHARS ? text.substring(0, MAX_CONTENT_CHARS) + "..." : text);
     }
 
     /** Returns the number of messages or gaps that the request has changed. */

@@ -59,6 +59,28 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
     /** Requests the backlog, with up to {@code limit} problems of each kind. As a read, it has no problems. */
     record GetStatus(int limit, ActorRef<MessageStatus> replyTo) implements MessageCommand {}
 
+    /**
+     * A read of one message, with the token of an operator's login at the leader. Needs protocol version 7.
+     *
+     * @param id that of a {@link MessageStatus.Problem}
+     */
+    record GetContent(String id, String token, ActorRef<Content> replyTo) implements MessageCommand {
+        /** Omits the token, which is a secret. */
+        @Override
+        public String toString() {
+            return "GetContent[" + id + "]";
+        }
+    }
+
+    /**
+     * The content of a message.
+     *
+     * @param payload a {@code StoredValue}; empty if it is large, or if there is none
+     * @param text the start of its {@code toString()}, or the reason why there is none
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Content(byte[] payload, String text) implements KryoSerializable {}
+
     /** An admin request that changes messages. The reply is the number of messages or gaps. */
     sealed interface Resolve extends MessageCommand {
         ActorRef<Integer> replyTo();

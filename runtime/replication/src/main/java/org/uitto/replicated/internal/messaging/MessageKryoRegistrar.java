@@ -76,6 +76,8 @@ public final class MessageKryoRegistrar implements KryoRegistrar {
         add(registrations, MessageCommand.CopiesErased.class, 623, TEXT, ref);
         add(registrations, MessageCommand.Delivered.class, 624, WireFormat.BOOLEAN, TEXT.list(limits, 1));
         add(registrations, MessageCommand.Probe.class, 625, TEXT, ref);
+        add(registrations, MessageCommand.GetContent.class, 771, TEXT, TEXT, ref);
+        add(registrations, MessageCommand.Content.class, 772, WireFormat.bytes(limits), TEXT);
         registrations.register(AskFailure.class, 626, AskFailure.format());
     }
 

@@ -217,9 +217,7 @@ public final class ViewQuery<Value> {
      */
     public CompletionStage<ViewPage<Value>> page(int limit, Optional<String> cursor, Duration timeout) {
         requireInRange("The page size", limit, 1, MAX_PAGE_ROWS);
-        ViewRange rest =
-                cursor.map(text -> range.following(reader.keys(), text)).orElse(range);
-        return reader.page(rest, cursor.isPresent() ? 0 : skipCount, limit, options, timeout);
+        return reader.page(range, cursor, skipCount, limit, options, timeout);
     }
 
     /**

@@ -16,12 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
+import org.uitto.entity.internal.view.ViewCursor;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
@@ -38,8 +40,14 @@ final class ViewAttempt {
 
     private static final byte[] NO_POSITION = {};
 
-    /** The merged rows of all groups. */
-    record Found(List<ViewReply.Row> rows, boolean hasMore) {}
+    /**
+     * The merged rows of all groups.
+     *
+     * @param rows those of {@code all} that are neither skipped nor before the cursor. They may exceed the limit
+     * @param stoppedAt the position up to which {@code all} is complete; empty for the end of the range
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Found(List<ViewReply.Row> all, List<ViewReply.Row> rows, byte[] stoppedAt) {}
 
     /** The result that a request asks for; see {@link ExtendedViewRequest}. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -116,9 +124,9 @@ final class ViewAttempt {
      */
     CompletionStage<Found> page(ViewRange range, int skipCount, int limit) {
         if (skipCount <= Math.max(MAX_DISCARDED_ROWS, groups.size())) {
-            return collect(range, Wanted.rows(skipCount + limit, NOT_DISTINCT), new ArrayList<>(), 1)
-                    .thenApply(found ->
-                            new Found(found.rows.stream().skip(skipCount).toList(), found.hasMore));
+            return collect(range, Wanted.rows(skipCount + limit, NOT_DISTINCT), List::copyOf, new ArrayList<>(), 1)
+                    .thenApply(found -> new Found(
+                            found.all, found.rows.stream().skip(skipCount).toList(), found.stoppedAt));
         }
         int shared = skipCount - groups.size();
         return inAllGroups(group -> ask(group, range, Wanted.count(NO_POSITION, 1 + (int) (shared * partOf(group)))))
@@ -126,7 +134,11 @@ final class ViewAttempt {
                         .map(stop -> countThrough(stop, range, replies)
                                 .thenCompose(count ->
                                         page(range.following(stop), (int) Math.max(0, skipCount - count), limit)))
-                        .orElseGet(() -> completedFuture(new Found(List.of(), false))));
+                        .orElseGet(() -> completedFuture(new Found(List.of(), List.of(), NO_POSITION))));
+    }
+
+    CompletionStage<Found> page(ViewCursor cursor, int limit) {
+        return collect(cursor.rest(), Wanted.rows(limit, NOT_DISTINCT), cursor::select, new ArrayList<>(), 1);
     }
 
     private CompletionStage<Long> countThrough(byte[] stop, ViewRange range, List<ViewReply> counts) {
@@ -140,16 +152,22 @@ final class ViewAttempt {
 
     /** Any group may have all values, so each is asked for all. */
     CompletionStage<Found> distinct(ViewRange range, int limit) {
-        return collect(range, Wanted.rows(limit, range.prefix().length), new ArrayList<>(), limit);
+        return collect(range, Wanted.rows(limit, range.prefix().length), List::copyOf, new ArrayList<>(), limit);
     }
 
     /**
      * Adds the rows up to the first position at which a group has stopped, and continues there until there are enough.
      *
+     * @param select returns the rows that count
      * @param factor multiplies the groups' shares. It doubles with each round, because one group may have all rows
      */
-    private CompletionStage<Found> collect(ViewRange range, Wanted all, List<ViewReply.Row> rows, int factor) {
-        int missing = all.limit - rows.size();
+    private CompletionStage<Found> collect(
+            ViewRange range,
+            Wanted all,
+            UnaryOperator<List<ViewReply.Row>> select,
+            List<ViewReply.Row> rows,
+            int factor) {
+        int missing = all.limit - select.apply(rows).size();
         Comparator<byte[]> order = range.order();
         return inAllGroups(group -> ask(
                         group,
@@ -162,12 +180,10 @@ final class ViewAttempt {
                             .filter(row -> stop.isEmpty() || order.compare(row.position(), stop.get()) <= 0)
                             .sorted(Comparator.comparing(ViewReply.Row::position, order))
                             .forEachOrdered(row -> addIfNew(row, rows));
-                    if (rows.size() < all.limit && stop.isPresent()) {
-                        return collect(range.following(stop.get()), all, rows, Math.min(all.limit, 2 * factor));
-                    }
-                    return completedFuture(new Found(
-                            rows.subList(0, Math.min(rows.size(), all.limit)),
-                            rows.size() > all.limit || stop.isPresent()));
+                    List<ViewReply.Row> selected = select.apply(rows);
+                    return selected.size() < all.limit && stop.isPresent()
+                            ? collect(range.following(stop.get()), all, select, rows, Math.min(all.limit, 2 * factor))
+                            : completedFuture(new Found(rows, selected, stop.orElse(NO_POSITION)));
                 });
     }
 

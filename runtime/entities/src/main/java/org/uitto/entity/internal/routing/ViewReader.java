@@ -20,6 +20,7 @@ import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.view.KeyCodec;
 import org.uitto.entity.internal.view.MergedPositions;
+import org.uitto.entity.internal.view.ViewCursor;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
@@ -97,25 +98,32 @@ public final class ViewReader<Value> {
         return Objects.requireNonNull(view, "This reader has only the name of its view");
     }
 
-    public ViewKeys keys() {
-        return keys;
-    }
-
+    /** Reads the page after {@code cursor}, or else after {@code skipCount} rows. Throws if the cursor is invalid. */
     public CompletionStage<ViewPage<Value>> page(
-            ViewRange range, int skipCount, int limit, Options options, Duration timeout) {
+            ViewRange range, Optional<String> cursor, int skipCount, int limit, Options options, Duration timeout) {
+        Optional<ViewCursor> start = cursor.map(text -> ViewCursor.decode(range, keys, text));
         return run(
                 options,
                 timeout,
-                attempt -> attempt.page(range, skipCount, limit)
-                        .thenApply(found -> new ViewPage<>(
-                                found.rows().stream()
-                                        .map(row -> decode(range, row))
-                                        .toList(),
-                                found.hasMore()
-                                        ? Optional.of(range.cursorOf(
-                                                keys,
-                                                found.rows().get(limit - 1).position()))
-                                        : Optional.empty())));
+                attempt -> (start.isPresent()
+                                ? attempt.page(start.get(), limit)
+                                : attempt.page(range, skipCount, limit))
+                        .thenApply(found -> pageOf(range, found, limit)));
+    }
+
+    private ViewPage<Value> pageOf(ViewRange range, ViewAttempt.Found found, int limit) {
+        List<ViewReply.Row> rows = found.rows();
+        return new ViewPage<>(
+                rows.stream().limit(limit).map(row -> decode(range, row)).toList(),
+                rows.size() > limit || found.stoppedAt().length > 0
+                        ? Optional.of(ViewCursor.after(
+                                        range,
+                                        rows.get(limit - 1),
+                                        found.all(),
+                                        rows.subList(limit, rows.size()),
+                                        found.stoppedAt())
+                                .encode(keys))
+                        : Optional.empty());
     }
 
     public CompletionStage<Long> count(ViewRange range, Options options, Duration timeout) {
@@ -129,7 +137,7 @@ public final class ViewReader<Value> {
                 timeout,
                 attempt -> attempt.distinct(range.withFurtherPart(), limit).thenApply(found -> {
                     List<@Nullable Object> parts = new ArrayList<>();
-                    for (ViewReply.Row row : found.rows()) {
+                    for (ViewReply.Row row : found.rows().stream().limit(limit).toList()) {
                         int end =
                                 row.position().length - (range.isDescending() ? 0 : 1); // Without ViewRange.AFTER_ALL.
                         parts.addAll(KeyCodec.decode(Arrays.copyOfRange(row.position(), range.prefix().length, end)));

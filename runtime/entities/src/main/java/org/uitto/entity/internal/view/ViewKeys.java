@@ -103,7 +103,11 @@ public record ViewKeys(int id) {
 
     /** Returns the application's key in a position. */
     public static Key keyOf(byte[] position) {
-        return Key.ofBytes(Arrays.copyOf(position, keyLengthOf(position)));
+        return Key.ofBytes(keyBytesOf(position));
+    }
+
+    static byte[] keyBytesOf(byte[] position) {
+        return Arrays.copyOf(position, keyLengthOf(position));
     }
 
     private static int keyLengthOf(byte[] bytes) {

@@ -1,16 +1,12 @@
 package org.uitto.entity.internal.view;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
-import java.util.zip.CRC32C;
-import org.uitto.replicated.InvalidArgumentException;
 
 /**
- * The {@linkplain ViewKeys positions} that a query selects, and its cursors. A cursor is a checksum and a position without the prefix, so even
- * a forged one cannot leave the prefix.
+ * The {@linkplain ViewKeys positions} that a query selects. A <em>tie</em> is the rows of one entity that are equal in the
+ * order of the query: they have the same key, apart from merged prefixes.
  *
  * @param from follows the prefix in the lowest position, inclusive
  * @param until likewise, exclusive
@@ -25,7 +21,11 @@ public record ViewRange(
 
     public static final ViewRange ALL = new ViewRange(new byte[0], new byte[0], new byte[] {AFTER_ALL}, false);
 
-    private static final int MAX_CURSOR_CHARS = 6_000;
+    /** The size of the largest tie that is read at once, and that a cursor describes. Only merged prefixes can exceed it. */
+    public static final int MAX_TIE_ROWS = 500;
+
+    /** In place of a row's number and the length of its key. {@link #AFTER_ALL} would continue the entity id. */
+    private static final byte[] HIGHEST_IN_TIE = {-2, 0, 0};
 
     public ViewRange(byte[] prefix, byte[] from, byte[] until, boolean isDescending) {
         this(prefix, from, until, isDescending, List.of(), new byte[0]);
@@ -114,41 +114,29 @@ public record ViewRange(
         return Arrays.compareUnsigned(bound, from) > 0 ? withBounds(bound, until) : this;
     }
 
-    /** Returns the cursor that follows a position in one version of a view. */
-    public String cursorOf(ViewKeys view, byte[] position) {
-        int restBytes = position.length - prefix.length;
-        ByteBuffer cursor = ByteBuffer.allocate(Integer.BYTES + restBytes)
-                .putInt(checksumOf(view, position))
-                .put(position, prefix.length, restBytes);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(cursor.array());
+    /** Returns whether both are positions of one tie. */
+    public boolean areTied(byte[] first, byte[] second) {
+        byte[] tie = tieOf(first);
+        return tie.length > prefix.length && Arrays.equals(tie, tieOf(second));
     }
 
-    /** Returns the part that follows a cursor. The bounds may differ from those of its query, as when one is the present time. */
-    public ViewRange following(ViewKeys view, String cursor) {
-        byte[] bytes;
-        try {
-            bytes = cursor.length() > MAX_CURSOR_CHARS
-                    ? new byte[0]
-                    : Base64.getUrlDecoder().decode(cursor);
-        } catch (IllegalArgumentException e) {
-            bytes = new byte[0];
-        }
-        if (bytes.length > Integer.BYTES) {
-            byte[] position = ViewKeys.concat(prefix, Arrays.copyOfRange(bytes, Integer.BYTES, bytes.length));
-            if (ByteBuffer.wrap(bytes).getInt() == checksumOf(view, position)
-                    && (!isMerged() || MergedPositions.isValid(position))) {
-                return following(position);
-            }
-        }
-        throw new InvalidArgumentException("The cursor is invalid, or belongs to another view, version, prefix or"
-                + " direction. Start again with the first page.");
+    /** Returns a position that precedes all rows of a tie in this direction. */
+    byte[] startOfTie(byte[] position) {
+        return isDescending ? inTie(position, HIGHEST_IN_TIE) : inTie(position);
     }
 
-    private int checksumOf(ViewKeys view, byte[] position) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(view.progressKey());
-        checksum.update((isDescending ? 1 : 0) + (isMerged() ? 2 : 0));
-        checksum.update(position);
-        return (int) checksum.getValue();
+    /** Returns a position of a tie that none of its rows follows in this direction. */
+    public byte[] endOfTie(byte[] position) {
+        return inTie(position, isDescending ? new byte[HIGHEST_IN_TIE.length] : HIGHEST_IN_TIE);
+    }
+
+    private byte[] inTie(byte[] position, byte... suffix) {
+        byte[] plain = ViewKeys.concat(tieOf(position), suffix);
+        return isMerged() ? MergedPositions.of(new byte[0], plain, 0) : plain;
+    }
+
+    private byte[] tieOf(byte[] position) {
+        byte[] plain = isMerged() && position.length > 0 ? MergedPositions.restOf(position) : position;
+        return Arrays.copyOf(plain, Math.max(0, plain.length - HIGHEST_IN_TIE.length));
     }
 }

@@ -16,7 +16,7 @@ import org.uitto.kryo.StoredValue;
  *
  * @param count the number of rows that were found
  * @param rows in the order of the request; empty for a count
- * @param stoppedAt the last position that was examined; empty if the range has no further row
+ * @param stoppedAt the last position that was examined, or the end of its tie if that is complete; empty if the range has no further row
  * @param skipped the entities whose rows are unknown; only for an {@link ExtendedViewRequest}
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.

@@ -10,7 +10,7 @@ import org.uitto.entity.EntityCommand;
  * @param endSlice the end of the slices to read, exclusive, which the group must own
  * @param from the lowest {@linkplain ViewKeys position}, inclusive
  * @param until exclusive
- * @param limit the maximum number of rows; {@link #COUNT} to get only their number
+ * @param limit the number of rows after which the reply only completes a {@linkplain ViewRange tie}; {@link #COUNT} to get only their number
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record ViewRequest<Command>(

@@ -23,7 +23,7 @@ import org.uitto.kryo.StoredValue;
 final class ViewScan {
     private static final int MAX_EXAMINED_ROWS = 10_000;
 
-    /** With one more row, a reply still fits into a message that is not chunked. */
+    /** With one more row, a reply still fits into a message that is not chunked. Only the rest of a tie can exceed that. */
     private static final int MAX_REPLY_BYTES = 48_000;
 
     private final RowSource source;
@@ -31,11 +31,16 @@ final class ViewScan {
     private final ExtendedViewRequest<?> request;
     private final ViewRange range;
     private final boolean isCount;
+
+    /** Whether a reply ends only with a tie, whose rows may have other positions in the next request. */
+    private final boolean keepsTies;
+
     private final int limit;
     private final int segmentRows;
     private final List<ViewReply.Row> rows = new ArrayList<>();
     private byte[] lastPosition = {};
     private int examinedCount;
+    private int tieSize;
     private int count;
     private int lengthBytes;
     private boolean isStopped;
@@ -50,6 +55,7 @@ final class ViewScan {
         this.range = new ViewRange(
                 new byte[0], basic.from(), basic.until(), basic.isDescending(), request.prefixes(), request.after());
         this.isCount = basic.limit() <= ViewRequest.COUNT;
+        this.keepsTies = !isCount && request.distinctOffset() == ExtendedViewRequest.NOT_DISTINCT;
         int maxCount = request.maxCount() > 0 ? request.maxCount() : Integer.MAX_VALUE;
         this.limit = isCount ? maxCount : Math.min(basic.limit(), ViewQuery.MAX_PAGE_ROWS);
     }
@@ -86,9 +92,13 @@ final class ViewScan {
         if (request.through().length > 0 && range.order().compare(found.position(), request.through()) > 0) {
             return false;
         }
-        isStopped = examinedCount++ == MAX_EXAMINED_ROWS
-                || (found.isCurrent() && (count == limit || lengthBytes >= MAX_REPLY_BYTES));
+        boolean isTied = keepsTies && range.areTied(found.position(), lastPosition);
+        tieSize = isTied ? tieSize + 1 : 1;
+        boolean isFull = examinedCount++ >= MAX_EXAMINED_ROWS
+                || (found.isCurrent() && (count >= limit || lengthBytes >= MAX_REPLY_BYTES));
+        isStopped = isFull && (!isTied || tieSize > ViewRange.MAX_TIE_ROWS);
         if (isStopped) {
+            lastPosition = keepsTies && !isTied ? range.endOfTie(lastPosition) : lastPosition;
             return false;
         }
         lastPosition = found.position();

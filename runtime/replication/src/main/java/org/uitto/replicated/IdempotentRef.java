@@ -19,7 +19,6 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.KeyScope;
-import org.uitto.replicated.internal.effect.KeyedAttempt;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /**
@@ -70,11 +69,16 @@ public final class IdempotentRef<Command> implements AskableRef<Command>, Intern
         return new IdempotentRef<>(system, target, key, OptionalLong.of(KeyedCommand.hashOfFingerprint(fingerprint)));
     }
 
+    /** Returns the hash by which a key compares values, for a {@link KeyedAttempt} whose stand-in omits them. It is the same in every process. */
+    public static long digestOf(ActorSystem<?> system, Object value) {
+        return CommandDescription.of(KryoCodec.get(system), value, false).content();
+    }
+
     /** Sends a command. */
     @Override
     public void tell(Command command) {
         Objects.requireNonNull(command, "command");
-        Object compared = KeyedAttempt.standInFor(command);
+        Object compared = command instanceof KeyedAttempt attempt ? attempt.standIn() : command;
         target.tell(new KeyedCommand.Described(
                 KeyScope.of(system).qualify(key),
                 fingerprint.orElseGet(() -> StructuralChecksum.ofCommand(compared)),

@@ -1,7 +1,6 @@
 package org.uitto.replicated;
 
 import java.util.Arrays;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The failure of a command. An {@code ask} of a replicated actor fails with one of the subclasses, which indicates
@@ -20,12 +19,7 @@ public abstract sealed class ReplicationException extends RuntimeException imple
         return this;
     }
 
-    /**
-     * Returns a copy with the stack trace of this thread, because several calls may fail with one instance. Not for users.
-     *
-     * @hidden
-     */
-    @InternalApi
+    /** Returns a copy with the stack trace of this thread, to throw after waiting for a result. Several calls may fail with the original. */
     public final ReplicationException withCaller() {
         try {
             ReplicationException copy = (ReplicationException) clone();

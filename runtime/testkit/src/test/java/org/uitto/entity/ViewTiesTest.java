@@ -173,7 +173,10 @@ class ViewTiesTest {
                 read(all.prefixes(letters.stream().map(Key::of).toList()), 90, Optional.empty(), rows -> {});
 
         assertEquals(
-                words.get("e").stream().map(word -> "e:" + word).sorted().toList(),
+                words.getOrDefault("e", List.of()).stream()
+                        .map(word -> "e:" + word)
+                        .sorted()
+                        .toList(),
                 found.stream().sorted().toList());
     }
 

@@ -5,8 +5,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Reply;
+import org.uitto.replicated.KeyedAttempt;
 import org.uitto.replicated.RequiresAllFields;
-import org.uitto.replicated.internal.effect.KeyedAttempt;
 
 /** The messages of an update with an idempotency key, in protocol version 7; see {@code docs/internals/mechanisms/idempotency.md}. */
 final class KeyedUpdate {

@@ -22,9 +22,8 @@ import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Replaced;
 import org.uitto.entity.records.RecordCommand.Reply;
-import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.effect.CommandDescription;
 
 /**
  * The commands of one update, or of a put, which is an update that also creates. With an idempotency key, all are step 0, and the key stores only the outcome. Before protocol version 7, it stores
@@ -168,7 +167,7 @@ final class RecordUpdate<T> {
     }
 
     private long digestOf(T value) {
-        return CommandDescription.of(KryoCodec.get(call.system), value, false).content();
+        return IdempotentRef.digestOf(call.system, value);
     }
 
     private ReplicationException onlyOneFingerprint() {

@@ -17,13 +17,6 @@ public sealed interface KeyedCommand extends KryoSerializable {
 
     Object message();
 
-    /** Returns this with the {@linkplain KeyedAttempt#standIn stand-in} of its message, if it has one. */
-    default KeyedCommand withStandIn() {
-        return this instanceof Described own && message() instanceof KeyedAttempt attempt
-                ? new Described(key(), fingerprint(), own.description(), attempt.standIn())
-                : this;
-    }
-
     /** The form of protocol version 4. */
     record Plain(String key, long fingerprint, Object message) implements KeyedCommand {}
 

@@ -18,12 +18,12 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.internal.ValueBuilder;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.KeyedAttempt;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.ErrorReplies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
-import org.uitto.replicated.internal.effect.KeyedAttempt;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.KeyRows.Outcome;
@@ -33,6 +33,7 @@ import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.machine.RowsChanged.Change;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
+import org.uitto.replicated.internal.protocol.StandIns;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.Rows;
 
@@ -118,7 +119,7 @@ final class KeyHandler {
             this.entityId = entityId;
             byte[] stored = rows.get(row);
             Object message = command.message();
-            KeyedCommand compared = command.withStandIn();
+            KeyedCommand compared = StandIns.of(command);
             this.recorder = ReplyTargets.of(command)
                     .map(ref -> new RecordingRef(ref, directFormFor(command, ref)))
                     .orElse(null);

@@ -24,6 +24,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
+import org.uitto.replicated.internal.protocol.StandIns;
 
 /**
  * Packs waiting commands into one message, up to a maximum count and size. A message holds either retries with
@@ -103,7 +104,7 @@ public final class CommandPacker {
     }
 
     private KeyedCommand readable(KeyedCommand command) {
-        KeyedCommand older = command.withStandIn();
+        KeyedCommand older = StandIns.of(command);
         return keyVersion < ProtocolVersion.FIFTH && older instanceof KeyedCommand.Described described
                 ? described.plain()
                 : older;

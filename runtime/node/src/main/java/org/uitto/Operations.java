@@ -58,6 +58,7 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.Retirement;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.proxy.UndeliveredCommands;
@@ -171,9 +172,10 @@ public final class Operations {
      * @return fails with a {@link java.util.concurrent.TimeoutException} if the group has no leader
      */
     public CompletionStage<ErasureStatus> erasureStatus(String name, Optional<String> entityId, Duration timeout) {
-        GroupId group = new GroupId(name);
+        GroupId group = hosting.aliases().resolve(new GroupId(name));
+        Optional<String> key = group.value().equals(name) ? entityId : entityId.map(id -> InPart.keyOf(name, id));
         return nodes.possibleHolders(timeout).thenCompose(all -> {
-            ErasureQuery query = new ErasureQuery(adminClient, search, group, entityId.orElse(""), all, timeout);
+            ErasureQuery query = new ErasureQuery(adminClient, search, group, key.orElse(""), all, timeout);
             return hosting.eventPages(group).committedIndex().thenCompose(query::run);
         });
     }
@@ -319,7 +321,11 @@ public final class Operations {
         return adminClient
                 .local(hosting.listed(), timeout)
                 .thenCompose(check::of)
-                .thenApply(reasons -> Stream.concat(hosting.clusterNameCheck().refusals().stream(), reasons.stream())
+                .thenApply(reasons -> Stream.concat(
+                                Stream.concat(
+                                        hosting.clusterNameCheck().refusals().stream(),
+                                        hosting.placement().obstacles().stream()),
+                                reasons.stream())
                         .toList())
                 .thenApply(reasons -> {
                     hasBeenReady.compareAndSet(false, reasons.isEmpty());

@@ -26,6 +26,7 @@ import org.uitto.internal.hosting.NodeBackupHost;
 import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.hosting.Proxies;
 import org.uitto.internal.hosting.StartupRestore;
+import org.uitto.internal.hosting.TypePlacement;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.repair.NodeMonitor;
 import org.uitto.internal.settings.SettingException;
@@ -228,7 +229,23 @@ public final class Raft implements Extension {
         return proxies.misaddressing(contact);
     }
 
-    Proxies proxies() {
+    /**
+     * Returns the placement of this node's entity types. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public TypePlacement placement() {
+        return hosting.placement();
+    }
+
+    /**
+     * Returns the proxies of this node or client. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Proxies proxies() {
         return proxies;
     }
 

@@ -101,7 +101,7 @@ public final class ClusterSharding implements Extension {
                         + earlier.get(0).getName() + " and cannot also be "
                         + classes.get(0).getName() + ": give one of them another name.");
             }
-            hostedTypes.computeIfAbsent(key.name(), name -> type).start(earlier == null);
+            hostedTypes.computeIfAbsent(key.name(), name -> type).start();
         }
         addType(inspector.info(raft.node().isPresent()));
         EntityTypeRouter router = groupsOf(key);

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,19 +15,26 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.uitto.ReplicatedActor;
+import org.uitto.entity.internal.host.EntityEnvelopes;
 import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.entity.internal.rebuild.EntityHistory;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.GroupCountStore;
+import org.uitto.entity.internal.routing.SharedLogSettings;
 import org.uitto.entity.internal.split.AutoSplitter;
+import org.uitto.entity.internal.split.GroupUsage;
 import org.uitto.entity.internal.split.Handovers;
 import org.uitto.entity.internal.split.SplitCoordinator;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.internal.admin.SplitChecks.Participation;
+import org.uitto.internal.hosting.HostedType;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.release.ReleaseId;
 
 /**
@@ -56,6 +64,7 @@ final class HostedEntityType<Command> {
     private final EntityTypeKey<Command> key;
     private final EntityTypeRouter router;
     private final int configuredCount;
+    private final Optional<String> configuredLog;
     private final IntSupplier typeCount;
     private final Handovers handovers = new Handovers();
     private final SplitCoordinator coordinator;
@@ -67,6 +76,7 @@ final class HostedEntityType<Command> {
     /** The groups that wait for their slices, by number. They do not count for the health of this node yet. */
     private final Map<Integer, CompletableFuture<Boolean>> planned = new HashMap<>();
 
+    private boolean hasOwnGroups;
     private GroupLayout layout = GroupLayout.of(0);
 
     private long pollCount;
@@ -88,6 +98,7 @@ final class HostedEntityType<Command> {
         this.key = entity.typeKey();
         this.router = router;
         this.configuredCount = entity.groups(system.settings().config());
+        this.configuredLog = SharedLogSettings.logOf(system.settings().config(), key.name(), configuredCount);
         this.coordinator = new SplitCoordinator(node, key);
         this.autoSplitter = new AutoSplitter(router, key);
         if (entity.hasConstraints()) {
@@ -95,27 +106,58 @@ final class HostedEntityType<Command> {
         }
     }
 
-    /**
-     * Starts the replicas that are not running.
-     *
-     * @param isFirst whether the type is started for the first time in this actor system
-     */
-    synchronized void start(boolean isFirst) {
+    /** Runs the type where it lives, and starts its replicas that are not running. */
+    void start() {
+        node.host(new HostedType() {
+            @Override
+            public String group() {
+                return key.group();
+            }
+
+            @Override
+            public Optional<String> configuredLog() {
+                return configuredLog;
+            }
+
+            @Override
+            public void startOwnGroups() {
+                HostedEntityType.this.startOwnGroups();
+            }
+
+            @Override
+            public ReplicatedBehavior<?, ?, ?> part() {
+                return entity.host(system, parametersOfFirst(1, null));
+            }
+
+            @Override
+            public EntityAddressing addressingOf(String part) {
+                return EntityEnvelopes.ofPart(part);
+            }
+        });
+    }
+
+    private synchronized EntityHostParameters parametersOfFirst(int groupCount, @Nullable GroupUsage usage) {
+        Consumer<Boolean> onLeadership = isLeader -> autoSplitter.onLeadership(0, isLeader);
+        return new EntityHostParameters(
+                null,
+                groupCount,
+                this::onCommitted,
+                onLeadership.andThen(coordinator::onLeadership),
+                handovers,
+                splitStateOf(0),
+                usage,
+                new EntityHistory(router, key, layout, 0));
+    }
+
+    private synchronized void startOwnGroups() {
+        boolean isFirst = !hasOwnGroups;
+        hasOwnGroups = true;
         if (isFirst) {
             store = node.layoutStore(key, this::onLayout);
         }
-        Consumer<Boolean> onLeadership = isLeader -> autoSplitter.onLeadership(0, isLeader);
         start(
                 SliceRange.of(0, configuredCount),
-                new EntityHostParameters(
-                        null,
-                        configuredCount,
-                        this::onCommitted,
-                        onLeadership.andThen(coordinator::onLeadership),
-                        handovers,
-                        splitStateOf(0),
-                        entity.hasConstraints() ? null : autoSplitter.usageOf(0),
-                        new EntityHistory(router, key, layout, 0)));
+                parametersOfFirst(configuredCount, entity.hasConstraints() ? null : autoSplitter.usageOf(0)));
         running.clear();
         startOthers();
         if (isFirst) {
@@ -151,6 +193,9 @@ final class HostedEntityType<Command> {
     }
 
     private void poll() {
+        if (node.logOf(key.group()).isPresent()) {
+            return; // Its own groups were started only because of the settings.
+        }
         CompletableFuture<Participation> participation =
                 node.checks().participation(key.group()).toCompletableFuture();
         var unused = participation.thenCompose(this::readIfNeeded).whenComplete((read, failure) -> {

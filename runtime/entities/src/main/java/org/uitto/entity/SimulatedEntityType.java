@@ -26,6 +26,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.internal.admin.SplitChecks;
+import org.uitto.internal.hosting.HostedType;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Consistency;
@@ -130,7 +131,7 @@ public final class SimulatedEntityType<Command> {
 
     /** Like {@link #host()}, on a node that hosts {@code typeCount} types in all. */
     public void host(int typeCount) {
-        new HostedEntityType<>(entity, router, () -> typeCount).start(true);
+        new HostedEntityType<>(entity, router, () -> typeCount).start();
     }
 
     /** Returns the reference that routes commands, like the result of {@link ClusterSharding#init}. */
@@ -255,6 +256,21 @@ public final class SimulatedEntityType<Command> {
         @Override
         public void hideUntil(String group, CompletionStage<?> isInUse) {
             // A simulated node reports no health.
+        }
+
+        @Override
+        public void host(HostedType type) {
+            type.startOwnGroups(); // Such a node has no shared logs.
+        }
+
+        @Override
+        public ActorRef<Object> directRef(String group) {
+            return ref(group);
+        }
+
+        @Override
+        public Optional<String> logOf(String group) {
+            return Optional.empty();
         }
 
         @Override

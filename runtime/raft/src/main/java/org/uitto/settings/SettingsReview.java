@@ -30,6 +30,7 @@ public final class SettingsReview {
             "uitto.members",
             "uitto.as-loaded",
             "uitto.entities.store-by-type",
+            "uitto.entities.shared-log-by-type",
             "uitto.kryo.registrations",
             "uitto.kryo.former-ids",
             "uitto.kryo.registrars",

@@ -21,6 +21,7 @@ import org.uitto.role.GroupStatus;
  * @param oldVersions the classes of which it stores an old version
  * @param views the views of its entities
  * @param release what the release of the application on its node cannot read
+ * @param parts the entity types of a shared log; none for any other group
  */
 public record ReplicaStatus(
         GroupStatus group,
@@ -32,11 +33,39 @@ public record ReplicaStatus(
         Optional<String> memoryLimit,
         OldVersions oldVersions,
         List<ViewStatus> views,
-        ReleaseStatus release)
+        ReleaseStatus release,
+        List<PartStatus> parts)
         implements NoSerializationVerificationNeeded, DeadLetterSuppression {
-    /** Copies the list. */
+    /** Copies the lists. */
     public ReplicaStatus {
         views = List.copyOf(views);
+        parts = List.copyOf(parts);
+    }
+
+    /** Creates a status of a replica that is not one of a shared log. */
+    public ReplicaStatus(
+            GroupStatus group,
+            long appliedIndex,
+            boolean snapshotUnderWay,
+            int sessionCount,
+            String stateDigest,
+            FailedEntities failedEntities,
+            Optional<String> memoryLimit,
+            OldVersions oldVersions,
+            List<ViewStatus> views,
+            ReleaseStatus release) {
+        this(
+                group,
+                appliedIndex,
+                snapshotUnderWay,
+                sessionCount,
+                stateDigest,
+                failedEntities,
+                memoryLimit,
+                oldVersions,
+                views,
+                release,
+                List.of());
     }
 
     /** Creates a status of a replica that can read all its data. */
@@ -133,7 +162,8 @@ public record ReplicaStatus(
                 memoryLimit,
                 oldVersions,
                 views,
-                release);
+                release,
+                parts);
     }
 
     /** Returns a copy with the given state checksum. */
@@ -148,6 +178,7 @@ public record ReplicaStatus(
                 memoryLimit,
                 oldVersions,
                 views,
-                release);
+                release,
+                parts);
     }
 }

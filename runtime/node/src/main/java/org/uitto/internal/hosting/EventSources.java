@@ -63,6 +63,10 @@ final class EventSources {
         }
     }
 
+    boolean retains(GroupId group, ReplicatedBehavior<?, ?, ?> behavior) {
+        return choice.retains(group, behavior);
+    }
+
     /** Returns the retention of this node's replica, which fills gaps from {@code members}. */
     EventRetention retention(GroupId group, Supplier<List<String>> members) {
         return new EventRetention(
@@ -75,6 +79,17 @@ final class EventSources {
     /** Returns a reader of the committed events of {@code group}, from the local replica or any other. */
     EventPageSource eventPages(GroupId group) {
         return eventPages(group, () -> contactsOf.apply(group).all());
+    }
+
+    /** Likewise for one part of a shared log. */
+    EventPageSource eventPages(GroupId log, GroupId part) {
+        return new LocalFirstEventPages(
+                setup(
+                        log,
+                        () -> contactsOf.apply(log).all(),
+                        () -> Optional.ofNullable(hosted.running().get(log)),
+                        settings.proxy().giveUpAfter()),
+                part.value());
     }
 
     EventPageSource eventPages(GroupId group, Supplier<List<String>> contacts) {
@@ -90,8 +105,16 @@ final class EventSources {
             Supplier<List<String>> contacts,
             Supplier<Optional<ActorRef<ReplicaInput>>> own,
             Duration timeout) {
+        return new LocalFirstEventPages(setup(group, contacts, own, timeout));
+    }
+
+    private PagesSetup setup(
+            GroupId group,
+            Supplier<List<String>> contacts,
+            Supplier<Optional<ActorRef<ReplicaInput>>> own,
+            Duration timeout) {
         RemoteReplicas replicas = new RemoteReplicas(environment, group, contactsOf.apply(group), Optional.empty());
-        return new LocalFirstEventPages(new PagesSetup(
+        return new PagesSetup(
                 system,
                 group,
                 contacts,
@@ -99,7 +122,7 @@ final class EventSources {
                 replicas::learn,
                 own,
                 settings.self().map(Contact::toString),
-                timeout));
+                timeout);
     }
 
     Optional<EventHistoryLossCheck> historyCheck(GroupId group) {

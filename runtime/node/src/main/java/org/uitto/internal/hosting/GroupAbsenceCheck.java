@@ -29,6 +29,7 @@ final class GroupAbsenceCheck {
     private final LongSupplier clock;
     private final Supplier<List<Contact>> contacts;
     private final Predicate<String> cannotHaveGroup;
+    private volatile Predicate<NodeCensus> mayHavePart = node -> false;
     private final Map<Contact, Node> nodes = new ConcurrentHashMap<>();
 
     /**
@@ -48,6 +49,12 @@ final class GroupAbsenceCheck {
         this.startTime = startTime;
         this.contacts = contacts;
         this.cannotHaveGroup = cannotHaveGroup;
+    }
+
+    /** Makes a node count as one that may have the group while {@code test} accepts it. Call it before the first use. */
+    GroupAbsenceCheck unless(Predicate<NodeCensus> test) {
+        mayHavePart = test;
+        return this;
     }
 
     private Stream<Node> nodes() {
@@ -100,7 +107,7 @@ final class GroupAbsenceCheck {
         /** The first reply after a silence does not count, because the node may not have started its replicas yet. */
         private synchronized void onCensus(NodeCensus node) {
             isAsking = false;
-            version = wasSilent ? ClusterVersion.PENDING : acceptedVersion(node, group);
+            version = wasSilent || mayHavePart.test(node) ? ClusterVersion.PENDING : acceptedVersion(node, group);
             wasSilent = !node.isResponsive();
             if (wasSilent && cannotHaveGroup.test(contact)) {
                 version = ProtocolVersion.PRESENT; // The cluster's version applies.

@@ -26,9 +26,11 @@ final class GroupBootstrap {
     private final UittoSettings settings;
     private final AdminClient admin;
     private final ClusterNameCheck names;
+    private final TypePlacement placement;
     private final long startedAtNanos;
 
-    GroupBootstrap(NodeEnvironment environment, AdminClient admin, ClusterNameCheck names) {
+    GroupBootstrap(NodeEnvironment environment, AdminClient admin, ClusterNameCheck names, TypePlacement placement) {
+        this.placement = placement;
         this.environment = environment;
         this.system = environment.system();
         this.settings = environment.settings();
@@ -96,12 +98,13 @@ final class GroupBootstrap {
         // The log of its parent shows that the group of a split is new.
         boolean needsReplies = !isFromSplit && !settings.bootstrapDelay().isZero();
         return new GroupAbsenceCheck(
-                admin.census(),
-                group,
-                () -> needsReplies ? nodesOutside(bootstrap) : List.of(),
-                address -> environment.registry().inventory().excludes(address, group),
-                settings.bootstrapDelay(),
-                environment::nanoTime);
+                        admin.census(),
+                        group,
+                        () -> needsReplies ? nodesOutside(bootstrap) : List.of(),
+                        address -> environment.registry().inventory().excludes(address, group),
+                        settings.bootstrapDelay(),
+                        environment::nanoTime)
+                .unless(node -> placement.mayShare(node, group));
     }
 
     /**
@@ -121,7 +124,9 @@ final class GroupBootstrap {
                     Duration left = settings.bootstrapDelay().minusNanos(environment.nanoTime() - startedAtNanos);
                     return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
                 },
-                () -> environment.registry().isLoaded() && !isOutdated(actor, bootstrap)
+                () -> environment.registry().isLoaded()
+                                && !isOutdated(actor, bootstrap)
+                                && !placement.holdsBootstrap(actor.group())
                         ? absence.unconfirmed()
                         : List.of(settings.self().orElseThrow().toString()),
                 nonMember::isConfirmed,

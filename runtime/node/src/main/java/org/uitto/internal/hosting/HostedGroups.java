@@ -122,6 +122,16 @@ final class HostedGroups {
         }
     }
 
+    /** Refers the proxies of {@code part} to {@code log} from now on. */
+    synchronized void alias(GroupId part, GroupId log) {
+        ActorRef<Object> forwarder = forwarders.get(part);
+        if (forwarder == null) {
+            forwarders.put(part, environment.spawnService(ReplicaForwarder.ofPart(log), Members.gateName(part)));
+        } else {
+            forwarder.tell(new ReplicaForwarder.SwitchToLog(log));
+        }
+    }
+
     /**
      * Stops the replica of {@code group}, if there is one, after trying to transfer leadership.
      *

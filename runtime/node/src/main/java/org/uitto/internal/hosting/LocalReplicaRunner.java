@@ -28,6 +28,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.internal.RoleObserver;
 
 /**
@@ -53,6 +54,10 @@ public final class LocalReplicaRunner {
     private final Optional<ReplicaFactory> factory;
     private final Optional<NodeServices> services;
     private final Optional<RetirementAgent> retirement;
+    private final Optional<StoredGroupDirectory> storedGroups;
+    private final Proxies proxies;
+    private final TypePlacement placement;
+    private final Set<GroupId> reservedForLogs = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates an instance without replicas.
@@ -67,16 +72,22 @@ public final class LocalReplicaRunner {
         this.supervisor = new ReplicaSupervisor(environment, hosted, this::start);
         this.events = new EventSources(environment, hosted, proxies::contactsOf);
         Optional<NodeId> node = environment.settings().node();
+        this.proxies = proxies;
+        this.placement = new TypePlacement(environment, this, proxies, admin.census());
+        node.ifPresent(self -> proxies.aliases().subscribe((part, log) -> {
+            hosted.alias(part, log);
+            placement.onAlias(part);
+        }));
         this.names = new ClusterNameCheck(environment, admin.census());
         node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
-        this.factory = node.map(
-                self -> new ReplicaFactory(environment, admin, names, hosted, supervisor, events, proxies, listener));
+        this.factory = node.map(self -> new ReplicaFactory(
+                environment, admin, names, hosted, supervisor, events, proxies, placement, listener));
         this.services = node.map(self -> new NodeServices(environment, hosted, events, this::whileStopped));
         this.retirement = factory.map(replicas -> new RetirementAgent(environment, replicas::prepareData));
         retirement.ifPresent(agent -> environment.spawnService(agent.behavior(), RetirementMessage.ACTOR));
-        factory.ifPresent(replicas -> environment.spawnService(
-                new StoredGroupDirectory(environment, node.orElseThrow(), hosted, replicas::prepareData).behavior(),
-                ListStoredGroups.ACTOR));
+        this.storedGroups = factory.map(
+                replicas -> new StoredGroupDirectory(environment, node.orElseThrow(), hosted, replicas::prepareData));
+        storedGroups.ifPresent(directory -> environment.spawnService(directory.behavior(), ListStoredGroups.ACTOR));
     }
 
     /**
@@ -91,18 +102,62 @@ public final class LocalReplicaRunner {
                 "this system is not a member, so it cannot run a replica of " + actor.group()
                         + ". Set it to one of uitto.members, or use Raft.ref instead of Raft.start."));
         retirement.orElseThrow().onStart(actor.group());
-        replicas.prepareData();
-        environment.registry().open(props -> environment.spawn(props, "uitto-registry"));
+        prepare();
+        ReplicatedBehavior<?, ?, ?> behavior = actor.factory().get();
+        if (SharedLog.of(behavior) != null) {
+            requireNoActorNamed(actor.group());
+        } else if (reservedForLogs.contains(actor.group())) {
+            throw nameOfLog(actor.group());
+        }
         services.orElseThrow().placeLeader(actor);
         supervisor.register(actor);
 
-        ReplicatedBehavior<?, ?, ?> behavior = actor.factory().get();
         requireSerializable(actor.group(), behavior);
         events.register(actor.group(), behavior);
         if (behavior instanceof PersistentBehavior<?, ?, ?> persistent) {
             byPersistenceId.put(persistent.persistenceId().id(), actor.group());
         }
         hosted.start(actor.group(), replicas.replicaOf(actor, behavior));
+    }
+
+    /** Opens the persistence plugins and the registry, unless that has been done. */
+    void prepare() {
+        factory.orElseThrow().prepareData();
+        environment.registry().open(props -> environment.spawn(props, "uitto-registry"));
+    }
+
+    /** Reserves the group name of a shared log. */
+    void requireNoActorNamed(GroupId log) {
+        if (!reservedForLogs.contains(log) && supervisor.actorOf(log).isPresent()) {
+            throw nameOfLog(log);
+        }
+        reservedForLogs.add(log);
+    }
+
+    private SettingException nameOfLog(GroupId log) {
+        return SettingException.at(
+                system.settings().config(),
+                "uitto.entities.shared-log",
+                "a replicated actor is named " + log
+                        + ", which is also the group of a shared log. Give one of them another name.");
+    }
+
+    public Aliases aliases() {
+        return proxies.aliases();
+    }
+
+    public TypePlacement placement() {
+        return placement;
+    }
+
+    /** Returns those of {@code groups} of which this node's journal has entries. */
+    CompletionStage<List<GroupId>> withData(List<GroupId> groups) {
+        return storedGroups.orElseThrow().withData(groups);
+    }
+
+    /** Returns whether a part of a shared log keeps its events, as a group of its own would. */
+    boolean retainsEvents(GroupId part, ReplicatedBehavior<?, ?, ?> behavior) {
+        return events.retains(part, behavior);
     }
 
     /** Returns the actor that was started on this node with {@code persistenceId}. */
@@ -181,7 +236,7 @@ public final class LocalReplicaRunner {
 
     /** Detects unserializable classes at startup rather than at the first snapshot. */
     private void requireSerializable(GroupId group, ReplicatedBehavior<?, ?, ?> behavior) {
-        if (checkedBehaviors.contains(behavior.getClass())) {
+        if (checkedBehaviors.contains(behavior.getClass()) || SharedLog.of(behavior) != null) {
             return;
         }
         BehaviorSerializabilityCheck.missingForLog(system, behavior).ifPresent(missing -> {
@@ -203,7 +258,10 @@ public final class LocalReplicaRunner {
 
     /** Returns a reader of the committed events of {@code group}, from the local replica or any other. */
     public EventPageSource eventPages(GroupId group) {
-        return events.eventPages(group);
+        return proxies.aliases()
+                .logOf(group)
+                .map(log -> events.eventPages(log, group))
+                .orElseGet(() -> events.eventPages(group));
     }
 
     /** Returns the commit index of {@code group}, for which it asks the {@code contacts} one after the other. */

@@ -12,7 +12,9 @@ import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.reach.Lookout;
 import org.uitto.replicated.internal.compatibility.OlderPeers;
+import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
+import org.uitto.replicated.internal.proxy.PartProxy;
 import org.uitto.replicated.internal.proxy.Proxy;
 import org.uitto.replicated.internal.proxy.Proxy.ProxySetup;
 import org.uitto.replicated.internal.proxy.ProxyLimits;
@@ -27,7 +29,12 @@ public final class Proxies {
     private final Map<GroupId, ActorRef<Object>> proxies = new ConcurrentHashMap<>();
     private final Map<GroupId, KnownAddresses> contacts = new ConcurrentHashMap<>();
 
+    private final Map<GroupId, ActorRef<Object>> parts = new ConcurrentHashMap<>();
+    private final Aliases aliases = new Aliases();
+
     public Proxies(NodeEnvironment environment, AdminClient adminClient) {
+        aliases.subscribe((part, log) ->
+                Optional.ofNullable(proxies.get(part)).ifPresent(proxy -> proxy.tell(new ProxyInput.Aliased(log))));
         this.environment = environment;
         this.settings = environment.settings();
         this.reachability = environment.newReachabilityProbe(adminClient);
@@ -55,9 +62,30 @@ public final class Proxies {
                 "uitto-contacts");
     }
 
-    /** Returns the proxy for {@code group}. */
+    /** Returns the proxy for {@code group}. It is the same in each call, so that a sender's commands stay in order. */
     public <Command> ActorRef<Command> of(GroupId group) {
-        return proxies.computeIfAbsent(group, this::newProxy).narrow();
+        ActorRef<Object> known = proxies.get(group);
+        if (known != null) {
+            return known.narrow();
+        }
+        return (aliases.logOf(group).isPresent() ? direct(group) : proxies.computeIfAbsent(group, this::newProxy))
+                .narrow();
+    }
+
+    /** Like {@link #of}, but bypasses a proxy that was started before its group was known to be a part of a shared log. */
+    public ActorRef<Object> direct(String group) {
+        return direct(new GroupId(group));
+    }
+
+    private ActorRef<Object> direct(GroupId group) {
+        return aliases.logOf(group)
+                .map(log -> parts.computeIfAbsent(
+                        group, part -> new PartProxy(part.value(), of(log)).toRef(environment.system())))
+                .orElseGet(() -> of(group));
+    }
+
+    public Aliases aliases() {
+        return aliases;
     }
 
     /** Returns the known candidate addresses of the replicas of {@code group}. */
@@ -73,6 +101,10 @@ public final class Proxies {
 
     private ActorRef<Object> newProxy(GroupId group) {
         RemoteReplicas replicas = new RemoteReplicas(environment, group, contactsOf(group), reachability);
+        replicas.whenAliased(log -> {
+            aliases.add(group, log);
+            return of(aliases.resolve(group));
+        });
         ProxySetup setup = new ProxySetup(group.value(), replicas, settings.proxy(), environment::nanoTime, limits);
         int incarnation = environment.nextIncarnation();
         ActorRef<Object> proxy = environment.spawn(

@@ -3,10 +3,13 @@ package org.uitto.internal.hosting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.uitto.internal.settings.SettingException;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
@@ -33,6 +36,8 @@ final class RemoteReplicas implements ReplicaLocator {
 
     /** Saves parsing the address for each batch to a local replica. */
     private final Map<String, String> exactPaths = new ConcurrentHashMap<>();
+
+    private @Nullable Function<GroupId, ActorRef<Object>> onAliased;
 
     private final Optional<Lookout> reachability;
     /**
@@ -140,5 +145,15 @@ final class RemoteReplicas implements ReplicaLocator {
     ActorSelection selection(String contact) {
         ReplicaAddress address = ReplicaAddress.parse(contact).orElseThrow();
         return environment.remoting().select(settings.members().replicaPath(group, address));
+    }
+
+    /** Sets the implementation of {@link #onAliased}, before the proxy starts. */
+    void whenAliased(Function<GroupId, ActorRef<Object>> handler) {
+        onAliased = handler;
+    }
+
+    @Override
+    public ActorRef<Object> onAliased(GroupId log) {
+        return Objects.requireNonNull(onAliased).apply(log);
     }
 }

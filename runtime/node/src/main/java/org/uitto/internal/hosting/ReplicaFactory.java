@@ -90,6 +90,7 @@ final class ReplicaFactory {
             ReplicaSupervisor supervisor,
             EventSources events,
             Proxies proxies,
+            TypePlacement placement,
             LocalReplicaRunner.Listener listener) {
         this.environment = environment;
         this.system = environment.system();
@@ -98,7 +99,7 @@ final class ReplicaFactory {
         this.hosted = hosted;
         this.supervisor = supervisor;
         this.events = events;
-        this.bootstraps = new GroupBootstrap(environment, admin, names);
+        this.bootstraps = new GroupBootstrap(environment, admin, names, placement);
         this.proxies = proxies;
         this.listener = listener;
         this.hub = spawnBesideRemoting(environment, newHub(environment), Members.HUB);

@@ -10,7 +10,9 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.uitto.log.GroupId;
 import org.uitto.log.store.SnapshotTransfer;
+import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.role.internal.PeerTransport;
@@ -24,6 +26,9 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
 final class ReplicaForwarder extends AbstractBehavior<Object> {
     /** Switches forwarding to {@code replica}. */
     record SwitchTo(ActorRef<ReplicaInput> replica) implements NoSerializationVerificationNeeded {}
+
+    /** Reports that the group is a part of a shared log. */
+    record SwitchToLog(GroupId log) implements NoSerializationVerificationNeeded {}
 
     private final Consumer<ActorPath> onDemand;
     private ActorPath replica;
@@ -43,6 +48,18 @@ final class ReplicaForwarder extends AbstractBehavior<Object> {
         return Behaviors.setup(context -> new ReplicaForwarder(context, first, onDemand));
     }
 
+    /** Creates the behavior for a part of a shared log, which refers proxies to that log. */
+    static Behavior<Object> ofPart(GroupId log) {
+        return Behaviors.receiveMessage(message -> {
+            if (message instanceof GetLeader request) {
+                request.replyTo().tell(new ProxyInput.Aliased(log));
+            } else if (message instanceof ReplicaInput.ReadBatch batch) {
+                batch.proxy().tell(new ProxyInput.Aliased(log));
+            }
+            return Behaviors.same();
+        });
+    }
+
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
@@ -50,6 +67,7 @@ final class ReplicaForwarder extends AbstractBehavior<Object> {
                     replica = switchTo.replica().path();
                     return this;
                 })
+                .onMessage(SwitchToLog.class, switchTo -> ofPart(switchTo.log()))
                 .onMessage(GetLeader.class, request -> {
                     onDemand.accept(replica.child(PeerTransport.RAFT));
                     return forward(replica, request);

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.ListStoredGroups;
 import org.uitto.internal.census.NodeRequests;
 import org.uitto.internal.hosting.JournalProbe.Contents;
@@ -47,6 +49,18 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
                     .forEach(groups::add);
             return withData(groups, listed.isEmpty());
         });
+    }
+
+    /** Returns those of {@code groups} that have entries. */
+    CompletionStage<List<GroupId>> withData(List<GroupId> groups) {
+        return environment
+                .storedGroups(self)
+                .thenCompose(listed -> StageResults.all(groups.stream()
+                        .filter(group -> listed.map(all -> all.contains(group)).orElse(true))
+                        .map(group -> hasData(group, 1)
+                                .thenApply(hasData -> Optional.of(group).filter(any -> hasData)))
+                        .toList()))
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
     }
 
     private CompletionStage<Groups> withData(Set<GroupId> groups, boolean mayHaveMore) {

@@ -76,9 +76,9 @@ public final class LocalStoreFiles implements StoreFiles {
     }
 
     @Override
-    public void link(String fromFolder, String name, String toFolder) {
+    public void link(String fromFolder, String name, String toFolder, String toName) {
         run("create", toFolder, Files::createDirectories);
-        run("link", fromFolder + "/" + name, file -> Files.createLink(resolve(toFolder + "/" + name), file));
+        run("link", fromFolder + "/" + name, file -> Files.createLink(resolve(toFolder + "/" + toName), file));
     }
 
     @Override

@@ -20,7 +20,12 @@ public interface StoreFiles {
     void append(String folder, String name, byte[] bytes);
 
     /** Adds a file of one folder to another, which is created if necessary, without copying it. */
-    void link(String fromFolder, String name, String toFolder);
+    default void link(String fromFolder, String name, String toFolder) {
+        link(fromFolder, name, toFolder, name);
+    }
+
+    /** Like {@link #link(String, String, String)}, under another name. */
+    void link(String fromFolder, String name, String toFolder, String toName);
 
     /** Makes a folder and its files durable, if it exists. */
     void sync(String folder);

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.host;
 import com.esotericsoftware.kryo.io.Input;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
@@ -26,6 +27,14 @@ import org.uitto.replicated.internal.protocol.Rejection;
  */
 public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int configuredGroups)
         implements EntityAddressing {
+
+    /** Describes a part of a shared log by its name, which need not be valid. */
+    public static EntityEnvelopes ofPart(String part) {
+        EntityTypeKey<?> key = new EntityTypeKey<>(SliceOwners.typeOf(part)
+                .filter(type -> type.matches("[A-Za-z0-9._-]+"))
+                .orElse("unknown"));
+        return new EntityEnvelopes(key, key.group(), 1);
+    }
 
     /** Returns what {@code command} passes to the handler of an entity, or else {@code command}. */
     static Object messageIn(Object command) {

@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.routing;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -17,6 +18,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.internal.admin.SplitChecks;
+import org.uitto.internal.hosting.HostedType;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetLocalToken;
@@ -92,6 +94,21 @@ public class EntityNode {
 
     public EventPageSource eventPages(String group) {
         return raft.get().eventPages(group);
+    }
+
+    /** Like {@link #ref}, but faster for a part of a shared log. A sender's commands stay in order only within one of the two. */
+    public ActorRef<Object> directRef(String group) {
+        return raft.get().proxies().direct(group);
+    }
+
+    /** Returns the group of the shared log that has {@code group} as a part. It is known once that part has replied to this process. */
+    public Optional<String> logOf(String group) {
+        return raft.get().proxies().aliases().logOf(group);
+    }
+
+    /** Runs an entity type on this node. */
+    public void host(HostedType type) {
+        raft.get().placement().host(type);
     }
 
     public void start(ReplicatedActor<?> actor) {

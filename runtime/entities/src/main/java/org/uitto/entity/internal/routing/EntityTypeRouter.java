@@ -191,8 +191,8 @@ public final class EntityTypeRouter {
     private List<ActorRef<Object>> proxies(GroupLayout of) {
         List<ActorRef<Object>> bySlice = new ArrayList<>(EntityTypeKey.SLICES);
         of.ranges()
-                .forEach(range -> bySlice.addAll(
-                        Collections.nCopies(range.endSlice() - range.firstSlice(), node.ref(range.groupOf(key)))));
+                .forEach(range -> bySlice.addAll(Collections.nCopies(
+                        range.endSlice() - range.firstSlice(), node.directRef(range.groupOf(key)))));
         return bySlice;
     }
 

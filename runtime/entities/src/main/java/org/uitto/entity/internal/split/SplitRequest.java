@@ -85,6 +85,12 @@ public final class SplitRequest {
     }
 
     private CompletionStage<?> advance(GroupLayout layout) {
+        Optional<String> log = node.logOf(key.group());
+        if (log.isPresent()) {
+            throw new IllegalStateException(
+                    "Entity type " + key.name() + " cannot be split, because it is in the shared log " + log.get()
+                            + ". Move it to its own group first, with \"uitto move " + key.name() + " --to own\".");
+        }
         Optional<Split> pending = layout.pending();
         if (pending.isPresent()) {
             progress = "the split that creates "

@@ -147,7 +147,7 @@ public final class SnapshotFolders {
     }
 
     /** Runs a blocking operation after all earlier ones. */
-    synchronized <T> CompletionStage<T> call(Function<StoreFiles, T> operation) {
+    public synchronized <T> CompletionStage<T> call(Function<StoreFiles, T> operation) {
         CompletableFuture<T> result = lastOperation.handleAsync(
                 (earlier, failure) -> {
                     if (files == null) {

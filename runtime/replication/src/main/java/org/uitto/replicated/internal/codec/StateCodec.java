@@ -33,8 +33,17 @@ public final class StateCodec {
     /** The serializer id and manifest that Pekko needs to deserialize a value. */
     public record WrittenBy(int serializerId, String manifest) {}
 
+    /** A state that consists of the states of several parts, each with its own schemas. */
+    public interface Composite {
+        /** Like {@link StateCodec#writeChunked}. */
+        ClassShapes write(StateCodec codec, Consumer<ByteString> chunks) throws CodecException;
+    }
+
     /** Returns the serializer id and manifest for {@code value}. */
     public WrittenBy writerOf(Object value) throws CodecException {
+        if (value instanceof Composite) {
+            return new WrittenBy(PartFrame.SERIALIZER_ID, "");
+        }
         try {
             Serializer serializer = codec.serializerFor(value);
             return new WrittenBy(serializer.identifier(), Serializers.manifestFor(serializer, value));
@@ -52,6 +61,9 @@ public final class StateCodec {
      */
     public ClassShapes writeChunked(Object value, boolean isOfAnySize, Consumer<ByteString> chunks)
             throws CodecException {
+        if (value instanceof Composite composite) {
+            return composite.write(this, chunks);
+        }
         try {
             Serializer serializer = codec.serializerFor(value);
             if (serializer instanceof KryoSerializer) {

@@ -38,6 +38,8 @@ import org.uitto.kryo.internal.release.MessageListener;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.RequiresAllFields;
+import org.uitto.replicated.internal.part.Blank;
+import org.uitto.replicated.internal.part.InPart;
 
 /**
  * Serializes application values with the serializer that Pekko has for them. Layout: serializer id (4 bytes), manifest,
@@ -207,6 +209,12 @@ public final class ValueCodec {
     public void append(Object value, Output output, SizeLimit limit) throws CodecException {
         int start = output.position();
         try {
+            if (value instanceof InPart inPart) {
+                int inner = PartFrame.begin(output, inPart.part());
+                append(inPart.value(), output, limit);
+                PartFrame.finish(output, inner);
+                return;
+            }
             Serializer serializer = serializerFor(value);
             output.writeInt(serializer.identifier());
             if (serializer instanceof KryoSerializer) {
@@ -217,6 +225,9 @@ public final class ValueCodec {
                 output.writeInt(bytes.length);
                 output.writeBytes(bytes);
             }
+        } catch (CodecException ofInnerValue) {
+            output.setPosition(start);
+            throw ofInnerValue;
         } catch (Throwable e) {
             output.setPosition(start);
             throw unwritable(value, ApplicationExceptionPolicy.contain(e));
@@ -313,12 +324,16 @@ public final class ValueCodec {
 
     /** The command of a single actor follows its binding even if it has a Kryo id. */
     private boolean hasOtherSerializer(Input input, int start) {
-        return new Input(input.getBuffer(), start, Integer.BYTES).readInt() != kryo.identifier();
+        int serializerId = new Input(input.getBuffer(), start, Integer.BYTES).readInt();
+        return serializerId != kryo.identifier() && serializerId != PartFrame.SERIALIZER_ID;
     }
 
+    /** A command keeps its part, whose replica may lack its classes only because it does not run that part. */
     private Object readOrFailure(Input input, ClassShapes writtenAs, Consumer<Omission> omissions) {
         try {
-            return read(input, writtenAs, omissions);
+            return PartFrame.isNext(input)
+                    ? new InPart(PartFrame.enter(input).part(), readOrFailure(input, writtenAs, omissions))
+                    : read(input, writtenAs, omissions);
         } catch (CodecException e) {
             return e;
         }
@@ -434,6 +449,10 @@ public final class ValueCodec {
      * @param omissions receives the data that this node's classes cannot represent
      */
     public Object read(Input input, ClassShapes writtenAs, Consumer<Omission> omissions) throws CodecException {
+        if (PartFrame.isNext(input)) {
+            PartFrame frame = PartFrame.enter(input);
+            return frame.isEmpty() ? Blank.INSTANCE : new InPart(frame.part(), read(input, writtenAs, omissions));
+        }
         int serializerId = input.readInt();
         String manifest = manifests.read(input);
         int length = ValueFraming.checkedLength(input);

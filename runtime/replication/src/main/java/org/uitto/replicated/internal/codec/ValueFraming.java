@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.io.Input;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.part.InPart;
 
 /** Finds the boundaries of the values that a {@link ValueCodec} has written, without deserializing them. */
 final class ValueFraming {
@@ -34,7 +35,16 @@ final class ValueFraming {
     /** Passes the manifest and the bytes of the only value in {@code value} to {@code reader}; empty if another serializer has written it. */
     static Optional<Object> readValueOf(
             int serializerId, Input value, BiFunction<String, Input, Optional<Object>> reader) {
-        if (value.readInt() != serializerId) {
+        if (PartFrame.isNext(value)) {
+            try {
+                PartFrame frame = PartFrame.enter(value);
+                return frame.isEmpty()
+                        ? Optional.empty()
+                        : readValueOf(serializerId, value, reader).map(inner -> new InPart(frame.part(), inner));
+            } catch (CodecException corrupt) {
+                return Optional.empty();
+            }
+        } else if (value.readInt() != serializerId) {
             return Optional.empty();
         }
         String manifest = String.valueOf(value.readString());

@@ -41,7 +41,8 @@ public record ValueVersions(ValueCodec codec) {
         ClassShapes found = ClassShapes.NONE;
         while (!input.end()) {
             int start = input.position();
-            boolean hasSchemas = input.readInt() == codec.kryoIdentifier();
+            int serializerId = input.readInt();
+            boolean hasSchemas = serializerId == codec.kryoIdentifier() || serializerId == PartFrame.SERIALIZER_ID;
             input.setPosition(start);
             if (hasSchemas) {
                 try {

@@ -23,7 +23,6 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.history.EventPage;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 
 /**
@@ -40,7 +39,11 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
     /** A reader's request. */
-    record Read(GetEntityEvents request) implements Input {}
+    record Read(EventFeed.Reader reader, String entityId) implements Input {
+        long firstIndex() {
+            return reader.firstIndex();
+        }
+    }
 
     /** Deletes all copies of events. */
     record Clear() implements Input {}
@@ -52,7 +55,7 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
     private final EntityEventCache cache;
 
     /** The requests that wait for a page, by its index. */
-    private final Map<Long, List<GetEntityEvents>> waiting = new HashMap<>();
+    private final Map<Long, List<Read>> waiting = new HashMap<>();
 
     /** Counts the clearings, because a page that was requested before one may have erased events. */
     private long generation;
@@ -86,23 +89,23 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
     @Override
     public Receive<Input> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Read.class, read -> onRead(read.request()))
+                .onMessage(Read.class, this::onRead)
                 .onMessage(Fetched.class, this::onFetched)
                 .onMessage(Clear.class, message -> clear())
                 .onSignal(PostStop.class, signal -> clear())
                 .build();
     }
 
-    private Behavior<Input> onRead(GetEntityEvents request) {
+    private Behavior<Input> onRead(Read request) {
         cache.find(request.entityId(), request.firstIndex())
                 .ifPresentOrElse(
-                        page -> feed.tell(new EventFeed.Filtered(request.unfiltered(), page)),
+                        page -> feed.tell(new EventFeed.Filtered(request.reader(), page)),
                         () -> waiting.computeIfAbsent(request.firstIndex(), this::fetch)
                                 .add(request));
         return this;
     }
 
-    private List<GetEntityEvents> fetch(long index) {
+    private List<Read> fetch(long index) {
         long current = generation;
         CompletionStage<EventPage> reply = AskPattern.ask(
                 feed,
@@ -116,17 +119,17 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
     }
 
     private Behavior<Input> onFetched(Fetched fetched) throws CodecException {
-        List<GetEntityEvents> requests = Objects.requireNonNull(waiting.remove(fetched.index()));
+        List<Read> requests = Objects.requireNonNull(waiting.remove(fetched.index()));
         EventPage page = fetched.page();
         if (page == null) {
             return this;
         } else if (fetched.generation() == generation) {
             cache.offer(fetched.index(), page);
         }
-        for (GetEntityEvents request : requests) {
+        for (Read request : requests) {
             Optional<EventPage> cached = cache.find(request.entityId(), Math.max(fetched.index(), page.firstIndex()));
             feed.tell(new EventFeed.Filtered(
-                    request.unfiltered(), cached.isPresent() ? cached.get() : cache.filter(request.entityId(), page)));
+                    request.reader(), cached.isPresent() ? cached.get() : cache.filter(request.entityId(), page)));
         }
         return this;
     }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
@@ -30,11 +32,14 @@ import org.uitto.log.EntryBatch;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetPartEvents;
 import org.uitto.replicated.internal.protocol.VersionRequest;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.Entries;
 import org.uitto.role.internal.RaftInput.GetEntries;
@@ -54,13 +59,27 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /** The time after which a held request gets an empty page, which shows the reader that this replica is alive. */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
+    /** The time for which a reader waits whose part of a shared log has no new events. Otherwise each commit of another part would cost it a page. */
+    private static final Duration IDLE_PART_DELAY = Duration.ofMillis(50);
+
     /** The parameters of an {@link EventFeed}. */
     public record FeedSetup(
             ActorRef<RaftInput> raft,
             EventRetention retention,
             LongSupplier clock,
             Supplier<EventPageSenderInfo> origin,
-            ErasedEventFilter.EntityReader entities) {}
+            ErasedEventFilter.EntityReader entities,
+            @Nullable SharedLog sharedLog) {
+        /** Creates the parameters for a group that is not a shared log. */
+        public FeedSetup(
+                ActorRef<RaftInput> raft,
+                EventRetention retention,
+                LongSupplier clock,
+                Supplier<EventPageSenderInfo> origin,
+                ErasedEventFilter.EntityReader entities) {
+            this(raft, retention, clock, origin, entities, null);
+        }
+    }
 
     /** The messages of this actor. */
     public sealed interface Input extends NoSerializationVerificationNeeded {}
@@ -81,8 +100,23 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /** A request for the events of one entity. */
     public record EntityReadRequest(GetEntityEvents request) implements Input {}
 
+    /** A request for the events of one part of a shared log. */
+    public record PartReadRequest(GetPartEvents request) implements Input {}
+
+    /**
+     * A request that is being served.
+     *
+     * @param part the part of a shared log whose events it wants; null for all events
+     * @param firstIndex the first index that may have such an event
+     */
+    record Reader(GetEvents request, @Nullable String part, long firstIndex) {
+        Reader(GetEvents request) {
+            this(request, null, request.firstIndex());
+        }
+    }
+
     /** The reply of the {@link EntityEventIndex} to a reader. */
-    record Filtered(GetEvents request, EventPage page) implements Input {}
+    record Filtered(Reader reader, EventPage page) implements Input {}
 
     /** Completes {@code done} when all events up to {@code index} are retained, so that the log can be compacted. */
     public record AwaitRetained(long index, CompletableFuture<Void> done) implements Input {}
@@ -97,7 +131,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     record HistoryTask(Runnable step) implements Input {}
 
     private enum Tick implements Input {
-        INSTANCE
+        INSTANCE,
+        IDLE_PARTS
     }
 
     private final FeedSetup setup;
@@ -113,8 +148,9 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /** The callbacks of pending log reads. Raft replies in order. */
     private final Queue<Consumer<Entries>> pendingReads = new ArrayDeque<>();
 
-    private List<GetEvents> waiting = new ArrayList<>();
-    private List<GetEvents> expiring = new ArrayList<>();
+    private List<Reader> waiting = new ArrayList<>();
+    private List<Reader> expiring = new ArrayList<>();
+    private final List<Reader> ofIdleParts = new ArrayList<>();
     private Applied applied = new Applied(1, 0, 0, Map.of());
 
     private EventFeed(ActorContext<Input> context, TimerScheduler<Input> timers, FeedSetup setup) {
@@ -137,7 +173,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     private EventHistory openHistory() {
         if (history.isEmpty()) {
             history = Optional.of(
-                    new EventHistory(getContext(), timers, setup.retention(), setup.clock(), this::readLog));
+                    new EventHistory(getContext(), timers, setup.retention(), setup.clock(), this::readRetained));
         }
         return history.get();
     }
@@ -150,10 +186,15 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     public Receive<Input> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Applied.class, this::onApplied)
-                .onMessage(ReadRequest.class, message -> onRequest(message.request()))
-                .onMessage(EntityReadRequest.class, this::onEntityRequest)
+                .onMessage(ReadRequest.class, message -> onRequest(new Reader(message.request())))
+                .onMessage(
+                        EntityReadRequest.class,
+                        message -> onEntityRequest(
+                                new Reader(message.request().unfiltered()),
+                                message.request().entityId()))
+                .onMessage(PartReadRequest.class, message -> onPartRequest(message.request()))
                 .onMessage(Filtered.class, filtered -> {
-                    reply(filtered.request(), filtered.page());
+                    reply(filtered.reader(), filtered.page());
                     return this;
                 })
                 .onMessage(LogEntries.class, this::onLog)
@@ -170,10 +211,38 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                     return this;
                 })
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
+                .onMessageEquals(Tick.IDLE_PARTS, this::onIdlePartsDue)
                 .build();
     }
 
-    private Behavior<Input> onEntityRequest(EntityReadRequest message) {
+    private SharedLog sharedLog() {
+        return Objects.requireNonNull(setup.sharedLog());
+    }
+
+    private Behavior<Input> onPartRequest(GetPartEvents request) {
+        Reader reader = new Reader(
+                new GetEvents(request.firstIndex(), request.replyTo(), true, request.versions()),
+                request.part(),
+                Math.max(request.firstIndex(), sharedLog().firstIndexOf(request.part())));
+        return request.entityId().isEmpty()
+                ? onRequest(reader)
+                : onEntityRequest(reader, InPart.keyOf(request.part(), request.entityId()));
+    }
+
+    private boolean isOfIdlePart(Reader reader) {
+        return reader.part() != null && reader.firstIndex() > sharedLog().lastIndexOf(reader.part());
+    }
+
+    /** A part whose events are newer than the last {@link Applied} is not idle any more. */
+    private Behavior<Input> onIdlePartsDue() {
+        serveApplied(ofIdleParts);
+        ofIdleParts.forEach(reader -> reply(
+                reader, new EventPage(reader.firstIndex(), applied.lastIndex(), 0, ByteString.emptyByteString())));
+        ofIdleParts.clear();
+        return this;
+    }
+
+    private Behavior<Input> onEntityRequest(Reader reader, String entityId) {
         if (entityIndex.isEmpty()) {
             entityIndex = Optional.of(getContext()
                     .spawn(
@@ -182,12 +251,13 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                             DispatcherSelector.blocking()));
             getContext().watchWith(entityIndex.get(), new HistoryTask(() -> entityIndex = Optional.empty()));
         }
-        entityIndex.get().tell(new EntityEventIndex.Read(message.request()));
+        entityIndex.get().tell(new EntityEventIndex.Read(reader, entityId));
         return this;
     }
 
     private Behavior<Input> onApplied(Applied update) {
         applied = update;
+        serveApplied(ofIdleParts);
         serveApplied(expiring);
         serveApplied(waiting);
         if (setup.retention().isOn()) {
@@ -200,9 +270,11 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
      * Other requests keep their age: a reader far beyond the end of a busy log must get its empty page, which shows it
      * the history.
      */
-    private void serveApplied(List<GetEvents> requests) {
+    @SuppressWarnings("ReferenceEquality")
+    private void serveApplied(List<Reader> requests) {
         requests.removeIf(request -> {
-            boolean isApplied = request.firstIndex() <= applied.lastIndex();
+            boolean isApplied =
+                    requests == ofIdleParts ? !isOfIdlePart(request) : request.firstIndex() <= applied.lastIndex();
             if (isApplied) {
                 onRequest(request);
             }
@@ -210,10 +282,15 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         });
     }
 
-    private Behavior<Input> onRequest(GetEvents request) {
+    private Behavior<Input> onRequest(Reader request) {
         if (request.firstIndex() > applied.lastIndex()) {
             waiting.add(request);
             scheduleTick();
+        } else if (isOfIdlePart(request)) {
+            ofIdleParts.add(request);
+            if (!timers.isTimerActive(Tick.IDLE_PARTS)) {
+                timers.startSingleTimer(Tick.IDLE_PARTS, IDLE_PART_DELAY);
+            }
         } else {
             readLog(request.firstIndex(), page -> {
                 if (page.firstIndex() > request.firstIndex() && history.isPresent()) {
@@ -224,6 +301,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                                             request,
                                             retained.filter(found -> found.firstIndex() < page.firstIndex())
                                                     .map(found -> part(found, request.firstIndex()))
+                                                    .filter(found -> !hasDiscarded(request, found))
                                                     .orElse(page)));
                 } else {
                     reply(request, page);
@@ -233,9 +311,25 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         return this;
     }
 
+    /** Returns whether a retained page lacks events of a part that retains none. Its reader then learns of the whole gap at once. */
+    private boolean hasDiscarded(Reader reader, EventPage retained) {
+        return reader.part() != null
+                && !sharedLog().retains(reader.part())
+                && PartPages.select(retained, reader.part(), reader.firstIndex(), codec)
+                                .firstIndex()
+                        > reader.firstIndex();
+    }
+
     /** Uses chunking, because a single event may be larger than a message. */
-    private void reply(GetEvents request, EventPage unfiltered) {
+    private void reply(Reader reader, EventPage unfiltered) {
+        GetEvents request = reader.request();
         EventPage page = purge.visible(unfiltered);
+        if (reader.part() != null) {
+            page = PartPages.select(page, reader.part(), reader.firstIndex(), codec);
+            page = page.firstIndex() <= reader.firstIndex()
+                    ? page.from(Math.min(page.firstIndex(), request.firstIndex()))
+                    : page;
+        }
         long hash = 0;
         ByteString versions = ByteString.emptyByteString();
         if (request.versions() != VersionRequest.NONE && page.events().nonEmpty()) {
@@ -274,6 +368,26 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
             }
         });
         setup.raft().tell(new GetEntries(index, applied.lastIndex(), pageBytes, entries));
+    }
+
+    /** Like {@link #readLog}, with only the events that are retained. */
+    private void readRetained(long index, Consumer<EventPage> reader) {
+        if (setup.sharedLog() == null) {
+            readLog(index, reader);
+        } else {
+            readRetained(index, applied.lastIndex(), new RetainedPartPage(sharedLog()::retains, codec), reader);
+        }
+    }
+
+    /** Joins pages, because each has a remainder of the parts that retain nothing. */
+    private void readRetained(long index, long lastIndex, RetainedPartPage retained, Consumer<EventPage> reader) {
+        readLog(index, page -> {
+            if (retained.add(page) && retained.lastIndex() < lastIndex && retained.lengthBytes() < pageBytes / 4) {
+                readRetained(retained.lastIndex() + 1, lastIndex, retained, reader);
+            } else {
+                reader.accept(retained.build());
+            }
+        });
     }
 
     private EventPage part(EventPage retained, long firstIndex) {

@@ -10,6 +10,7 @@ import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
+import org.uitto.replicated.internal.codec.PartFrame;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.codec.ValueVersions;
@@ -109,9 +110,12 @@ final class EventPageCodec {
         }
 
         /** Returns where the row changes of the entry start. They hold the data of other entities, which an erasure would not find here. */
-        private int endOfOwnEvents() {
+        private int endOfOwnEvents() throws CodecException {
             while (!entry.end()) {
                 int start = entry.position();
+                if (PartFrame.isNext(entry)) {
+                    PartFrame.enter(entry);
+                }
                 boolean isKryo = entry.readInt() == codec.kryoIdentifier();
                 if (ROWS_MANIFEST.equals(entry.readString()) && isKryo) {
                     return start;

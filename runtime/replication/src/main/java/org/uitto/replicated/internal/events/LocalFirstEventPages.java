@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
+import org.jspecify.annotations.Nullable;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.release.VersionExchange;
@@ -68,6 +69,7 @@ public final class LocalFirstEventPages implements EventPageSource {
             Duration timeout) {}
 
     private final PagesSetup setup;
+    private final @Nullable String part;
     private final Platform platform;
     private final EventReaderLineageSelector history = new EventReaderLineageSelector();
     private final AtomicInteger crossCheckCount = new AtomicInteger();
@@ -87,6 +89,12 @@ public final class LocalFirstEventPages implements EventPageSource {
 
     /** Creates a reader. */
     public LocalFirstEventPages(PagesSetup setup) {
+        this(setup, null);
+    }
+
+    /** Creates a reader of one part of a shared log, unless {@code part} is null. */
+    public LocalFirstEventPages(PagesSetup setup, @Nullable String part) {
+        this.part = part;
         this.setup = setup;
         this.platform = Platform.of(setup.system());
     }
@@ -301,7 +309,7 @@ public final class LocalFirstEventPages implements EventPageSource {
                     .thenApplyAsync(EventPageWithSender::of, setup.system().executionContext());
         }
         ActorSelection replica = setup.replicas().apply(contact);
-        if (entityId.isPresent() && hasFourthVersion.isEmpty()) {
+        if (part == null && entityId.isPresent() && hasFourthVersion.isEmpty()) {
             return PatientAsk.<ReplicaStatus>ask(
                             setup.system(),
                             replica,
@@ -341,6 +349,9 @@ public final class LocalFirstEventPages implements EventPageSource {
     }
 
     private ReplicaInput request(long index, ActorRef<EventPage> replyTo, boolean canFilter, VersionRequest wanted) {
+        if (part != null) {
+            return new ReplicaInput.GetPartEvents(part, index, entityId.orElse(""), replyTo, wanted);
+        }
         return entityId.filter(id -> canFilter)
                 .<ReplicaInput>map(id -> new GetEntityEvents(index, id, replyTo, wanted))
                 .orElseGet(() -> new GetEvents(index, replyTo, true, wanted));

@@ -38,9 +38,11 @@ public final class PageOutline {
                 long index = input.readVarLong(true);
                 long timeMillis = input.readVarLong(true);
                 int lengthBytes = input.readVarInt(true);
-                output.writeVarLong(2 * (index - previous) + (hasEntry.test(index) ? 1 : 0), true);
+                boolean isOmitted =
+                        hasEntry.test(index) && !PartPages.areChanged(input, input.position() + lengthBytes);
+                output.writeVarLong(2 * (index - previous) + (isOmitted ? 1 : 0), true);
                 output.writeVarInt(lengthBytes, true);
-                if (hasEntry.test(index)) {
+                if (isOmitted) {
                     input.skip(lengthBytes);
                 } else {
                     output.writeVarLong(timeMillis, true);

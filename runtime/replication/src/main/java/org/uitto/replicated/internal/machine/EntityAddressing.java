@@ -25,6 +25,11 @@ public interface EntityAddressing {
         return command;
     }
 
+    /** Returns whether a command concerns all entities of one part of a shared log. What it reads then depends on the commands before it. */
+    default boolean isForWholePart(Object command) {
+        return false;
+    }
+
     /** Returns the command that passes {@code message} to an entity; the inverse of {@link #addressOf}. */
     default Object commandFor(String entityId, Object message, @Nullable Object activation) {
         return message;

@@ -94,6 +94,11 @@ public interface StateStore<State> {
     /** Returns the state of a snapshot of either kind, in the store that this node uses. An inherited state needs an unused folder. */
     CompletionStage<State> open(Saved snapshot);
 
+    /** Returns whether it is still opening a part of the committed state, for which later entries and reads wait. */
+    default boolean isOpening() {
+        return false;
+    }
+
     /** Releases an opened state that is never committed. Ignores any other value. */
     void discard(Object value);
 

@@ -39,7 +39,10 @@ public enum ErrorCode {
     /** Another entity has the key; see {@link Rejection#duplicateKey}. */
     DUPLICATE_KEY(30),
     /** A unique constraint cannot be checked at present. */
-    UNIQUE_UNAVAILABLE(31);
+    UNIQUE_UNAVAILABLE(31),
+
+    /** The replica does not run this part of its shared log at present. Another may serve the read. */
+    PART_UNAVAILABLE(40);
 
     private static final int TAG = 1;
 

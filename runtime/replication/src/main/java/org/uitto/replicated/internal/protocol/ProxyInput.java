@@ -6,6 +6,7 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
+import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
@@ -132,6 +133,9 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
     enum GracePeriodOver implements ProxyInput {
         INSTANCE
     }
+
+    /** The proxy's group is a part of the shared log whose group is {@code log}. Needs protocol version 7. */
+    record Aliased(GroupId log) implements FromReplica {}
 
     /** The requested session is open. */
     record SessionOpened(long session) implements FromReplica {}

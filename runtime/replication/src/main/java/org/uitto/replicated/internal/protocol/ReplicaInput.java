@@ -305,6 +305,15 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     }
 
     /**
+     * Like {@link GetEvents} with its origin, for one part of a shared log. The page is as that of a group of its own. Needs protocol version 7.
+     *
+     * @param entityId unless it is empty, the page may omit the events of other entities
+     */
+    record GetPartEvents(
+            String part, long firstIndex, String entityId, ActorRef<EventPage> replyTo, VersionRequest versions)
+            implements ReplicaInput {}
+
+    /**
      * Requests how far this replica is with an erasure.
      *
      * @param entityId empty for the latest erasure of any entity

@@ -4,14 +4,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.part.InPart;
 
 /**
  * Collects the commands that a proxy's group has refused because of a split, until the {@link CommandRouter} takes them
@@ -39,56 +43,76 @@ final class MovedCommands {
     /** Reports that a restore has undone the split that created the group, so another group may get its name. */
     record Undone() implements Request {}
 
+    /** A request that concerns only one part of a shared log. Its commands are without the part. */
+    record OfPart(String part, Request request) implements Request {}
+
     private record Draining(Set<PendingCommand> earlier, Drain request) {}
 
     private final CommandQueue queue;
     private final List<PendingCommand> refused = new ArrayList<>();
     private final Queue<Draining> drains = new ArrayDeque<>();
-    private @Nullable Subscribe router;
-    private boolean hasUnreported;
+
+    /** By part; the empty name stands for a group that is not a shared log. */
+    private final Map<String, Subscribe> routers = new HashMap<>();
+
+    private final Set<Subscribe> unreported = new LinkedHashSet<>();
 
     MovedCommands(CommandQueue queue) {
         this.queue = queue;
     }
 
-    void handle(Request request) {
+    private static String partOf(PendingCommand command) {
+        return command.command() instanceof InPart inPart ? inPart.part() : "";
+    }
+
+    void handle(Request message) {
+        String part = message instanceof OfPart own ? own.part() : "";
+        Request request = message instanceof OfPart own ? own.request() : message;
         if (request instanceof Drain drain) {
             Set<PendingCommand> earlier = new HashSet<>(queue.pending());
             earlier.addAll(refused);
+            earlier.removeIf(command -> !partOf(command).equals(part));
             drains.add(new Draining(earlier, drain));
             check();
         } else if (request instanceof Subscribe subscribe) {
-            router = subscribe;
+            routers.put(part, subscribe);
         }
     }
 
     /** Returns whether a command that was refused because of a split is kept for the router. */
     boolean keeps(PendingCommand command) {
-        boolean isKept = router != null && router.isRoutable().test(command.command());
+        Subscribe router = routers.get(partOf(command));
+        boolean isKept = router != null && router.isRoutable().test(InPart.unwrap(command.command()));
 
         if (isKept) {
             refused.add(command);
-            hasUnreported = true;
+            unreported.add(router);
         }
         return isKept;
     }
 
     /** Reports new refusals, and completes the drains that are due. Called after commands may have left the queue. */
     void check() {
-        if (hasUnreported && router != null) {
-            hasUnreported = false;
-            router.onMoved().run();
+        if (!unreported.isEmpty()) {
+            List<Subscribe> due = List.copyOf(unreported);
+            unreported.clear();
+            due.forEach(router -> router.onMoved().run());
         }
         while (!drains.isEmpty() && Collections.disjoint(drains.element().earlier(), queue.pending())) {
             Draining done = drains.remove();
             List<Object> messages = refused.stream()
                     .filter(done.earlier()::contains)
                     .sorted(Comparator.comparingLong(PendingCommand::number))
-                    .map(command -> command.replyHandler().redirect(command.command()))
+                    .map(command -> command.replyHandler().redirect(InPart.unwrap(command.command())))
                     .toList();
             refused.removeIf(done.earlier()::contains);
             done.request().onDrained().accept(messages);
         }
+    }
+
+    /** Returns the request of the router of a group that has turned out to be a part. */
+    Optional<Subscribe> subscription() {
+        return Optional.ofNullable(routers.get(""));
     }
 
     /** Removes and returns the refused commands, which will not be routed again. */

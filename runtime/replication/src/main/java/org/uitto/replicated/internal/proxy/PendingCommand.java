@@ -27,6 +27,10 @@ public final class PendingCommand {
     @Nullable
     Refusals refusals;
 
+    /** The message that has caused this read; null for a command. */
+    @Nullable
+    Object request;
+
     /**
      * Creates a command that was not sent yet.
      *

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -136,6 +137,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessageEquals(Flush.INSTANCE, this::onFlush)
                 .onMessage(LeaderInfo.class, this::onLeaderInfo)
                 .onMessage(SessionOpened.class, this::onSessionOpened)
+                .onMessage(ProxyInput.Aliased.class, this::onAliased)
                 .onMessage(ReadOnlyRequest.class, read -> onRead(read, ReplyHandler.of(read.command(), undelivered)))
                 .onMessage(StreamedCommands.class, this::onStreamedCommands)
                 .onMessage(ReadResults.class, this::onReadResults)
@@ -198,6 +200,26 @@ public final class Proxy extends AbstractBehavior<Object> {
         moved.takeRefused().forEach(command -> command.replyHandler().failed(notHandled));
         flushStreams();
         return this;
+    }
+
+    /** Passes all pending and later requests to the proxy of the shared log that has the group as a part. */
+    private Behavior<Object> onAliased(ProxyInput.Aliased aliased) {
+        PartProxy part = new PartProxy(setup.group(), setup.locator().onAliased(aliased.log()));
+        moved.subscription().ifPresent(part::tell);
+        for (PendingCommand command : commands.takeUnanswered()) {
+            if (command.isInDoubt()) {
+                command.replyHandler()
+                        .failed(new ReplicationException.UnknownOutcome("The command was sent to an earlier group "
+                                + setup.group() + ", which is now a part of " + aliased.log()));
+            } else {
+                part.tell(command.replyHandler().redirect(command.command()));
+            }
+        }
+        reads.takeAll().forEach(read -> part.tell(read.replyHandler().redirect(Objects.requireNonNull(read.request))));
+        passOnOutcomes();
+        checkDrain();
+        timers.cancelAll();
+        return part.toBehavior();
     }
 
     private Behavior<Object> onRouterRequest(MovedCommands.Request request) {
@@ -269,8 +291,14 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onRead(ReadOnlyRequest read, ReplyHandler replyHandler) {
+        return onRead(read, read, replyHandler);
+    }
+
+    private Behavior<Object> onRead(Object request, ReadOnlyRequest read, ReplyHandler replyHandler) {
         if (checkCapacity(replyHandler)) {
-            reads.add(read.consistency(), new PendingCommand(read.command(), replyHandler, now()));
+            PendingCommand pending = new PendingCommand(read.command(), replyHandler, now());
+            pending.request = request;
+            reads.add(read.consistency(), pending);
             scheduleFlush();
         }
         return this;
@@ -294,7 +322,10 @@ public final class Proxy extends AbstractBehavior<Object> {
             request.replyTo().tell(tokens.current());
             return this;
         }
-        return onRead(new ReadOnlyRequest(Consistency.linearizable(), needed), ReplyHandler.of(request, undelivered));
+        return onRead(
+                request,
+                new ReadOnlyRequest(Consistency.linearizable(), needed),
+                ReplyHandler.of(request, undelivered));
     }
 
     private Behavior<Object> onGetLocalToken(GetLocalToken request) {

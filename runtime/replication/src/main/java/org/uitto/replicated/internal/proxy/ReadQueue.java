@@ -383,6 +383,13 @@ final class ReadQueue {
         return timedOut;
     }
 
+    /** Removes and returns all reads. */
+    List<PendingCommand> takeAll() {
+        sent.forEach(this::requeue);
+        sent.clear();
+        return takeWaitingIf(read -> true);
+    }
+
     /** Removes and returns the chosen reads among those that wait to be sent. */
     List<PendingCommand> takeWaitingIf(Predicate<PendingCommand> chosen) {
         List<PendingCommand> takeFor = new ArrayList<>();

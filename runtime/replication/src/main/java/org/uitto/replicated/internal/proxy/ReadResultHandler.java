@@ -37,7 +37,9 @@ record ReadResultHandler(ReadQueue reads, ReadTokens tokens, LeaderFinder leader
                     .failed(new ReplicationException.Overloaded(
                             failed.message())); // Safe even after retries, because a read has no effect.
         } else if (result instanceof Failed failed
-                && (failed.code() == ErrorCode.VIEW_BUILDING || failed.code() == ErrorCode.VIEW_UNAVAILABLE)) {
+                && (failed.code() == ErrorCode.VIEW_BUILDING
+                        || failed.code() == ErrorCode.VIEW_UNAVAILABLE
+                        || failed.code() == ErrorCode.PART_UNAVAILABLE)) {
             reads.retryElsewhere(read, failed, appliedIndex).ifPresent(last -> finalResults.accept(read, last));
         } else {
             finalResults.accept(read, result);

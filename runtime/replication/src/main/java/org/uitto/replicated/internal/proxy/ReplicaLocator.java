@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.proxy;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
@@ -52,5 +53,10 @@ public interface ReplicaLocator {
     /** Returns whether {@code replica} is in this process, so that commands need not be serialized. */
     default boolean isLocal(ActorRef<ReplicaInput> replica) {
         return replica.path().address().hasLocalScope();
+    }
+
+    /** Records that the group is a part of a shared log, and returns the proxy of that log. */
+    default ActorRef<Object> onAliased(GroupId log) {
+        throw new UnsupportedOperationException("This proxy cannot reach the shared log " + log);
     }
 }

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.logging.internal.RateLimitedLogger;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 
 /** Reports the failed commands of an actor system that no ask or stream waits for: as dead letters, as a count, and in the log. Thread-safe. */
@@ -45,8 +46,9 @@ public final class UndeliveredCommands implements Extension {
 
     /** Returns the reporter for {@code recipient}, which represents the replicated actor or entity type {@code name}. */
     Reporter reporterFor(String name, ActorRef<?> recipient) {
-        return (command, reason) -> {
-            record(name, command, reason);
+        return (sent, reason) -> {
+            Object command = InPart.unwrap(sent);
+            record(sent instanceof InPart inPart ? inPart.part() : name, command, reason);
             var classic = Adapter.toClassic(system);
             classic.eventStream().publish(new DeadLetter(command, classic.deadLetters(), Adapter.toClassic(recipient)));
         };

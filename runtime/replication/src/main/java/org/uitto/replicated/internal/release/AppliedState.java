@@ -1,6 +1,8 @@
 package org.uitto.replicated.internal.release;
 
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -10,6 +12,9 @@ import org.uitto.replicated.internal.session.Sessions;
 /** The committed state of one state machine and what is known about its data, as the {@link ReleaseChecks} read them. */
 public interface AppliedState<State> {
     State state();
+
+    /** See {@link StateMachine#partStates}. */
+    Map<String, @Nullable Object> partStates();
 
     Sessions sessions();
 

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.release.FieldRemovals;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 
@@ -80,7 +81,11 @@ final class CompatibilityCheck {
 
     /** Returns whether the replica serves all but the {@link #unreadable} values. */
     boolean isConclusive() {
-        return !checks.applied.isReplaying() && !isChecking() && !servesNothing() && !checks.host.hasStateError();
+        return !checks.applied.isReplaying()
+                && !isChecking()
+                && checks.countParts(PartStatus.State.STARTING) == 0
+                && !servesNothing()
+                && !checks.host.hasStateError();
     }
 
     /** Logs the incompatibilities once, when the replica has replayed its log or has halted. */

@@ -116,6 +116,12 @@ final class OldVersionTracker implements VersionObserver {
         finished = null;
     }
 
+    /** Repeats the check of the stored values, because a part of a shared log has started. */
+    void checkAgain() {
+        running = null;
+        finished = null;
+    }
+
     /** Continues after entries were applied, or a task of the replica has ended. */
     void proceed() {
         if (finished == null && running == null && !applied.isReplaying()) {

@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.machine.StateMachine;
@@ -63,6 +64,22 @@ public final class ReleaseChecks<State> {
     public void onStateChanged() {
         versions.proceed();
         compatibility.logIfIncompatible();
+    }
+
+    /** Called when a part of a shared log has started, or has failed to. */
+    public void onPartsChanged() {
+        versions.checkAgain();
+    }
+
+    /** Returns how much a leader with this release could not serve. A suspended part counts here, but keeps no node from being ready. */
+    long unservedCount() {
+        return compatibility.unserved().count() + countParts(PartStatus.State.SUSPENDED);
+    }
+
+    long countParts(PartStatus.State state) {
+        return machine.parts(applied.state()).stream()
+                .filter(part -> part.state() == state)
+                .count();
     }
 
     /** Called when this node starts to lead. */

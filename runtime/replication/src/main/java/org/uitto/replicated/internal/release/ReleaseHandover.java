@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 
@@ -24,8 +25,7 @@ final class ReleaseHandover {
     /** Asks the voters if that is needed, and repeats it while this node leads. */
     void startRound() {
         candidates = Set.of();
-        isRoundDue = checks.setup.version().isAtLeast(ProtocolVersion.SIXTH)
-                && checks.compatibility.unserved().count() > 0;
+        isRoundDue = checks.setup.version().isAtLeast(ProtocolVersion.SIXTH) && checks.unservedCount() > 0;
         if (isRoundDue) {
             checks.host.requestRaftStatus();
         }
@@ -51,8 +51,10 @@ final class ReleaseHandover {
     /** A peer with the same release may only have fewer failures because it has not found them yet. */
     void onReport(NodeId peer, long unservedCount, boolean hasOtherRelease) {
         if (candidates.contains(peer)
-                && (hasOtherRelease || checks.constraints().unenforceable().count() > 0)
-                && unservedCount < checks.compatibility.unserved().count()) {
+                && (hasOtherRelease
+                        || checks.countParts(PartStatus.State.SUSPENDED) > 0
+                        || checks.constraints().unenforceable().count() > 0)
+                && unservedCount < checks.unservedCount()) {
             candidates = Set.of();
             checks.host.transferLeadership(Optional.of(peer));
         }

@@ -178,8 +178,7 @@ final class RolloutTracker {
                             checks.setup.self().node(),
                             checks.setup.group().value());
         }
-        if (successors.contains(peer)
-                && unreadableCount < checks.compatibility.unserved().count()) {
+        if (successors.contains(peer) && unreadableCount < checks.unservedCount()) {
             successors = Set.of();
             checks.host.transferLeadership(Optional.of(peer));
         }
@@ -191,9 +190,7 @@ final class RolloutTracker {
     }
 
     private void send(String contact, long own, boolean wantsReply) {
-        long unreadableCount = checks.compatibility.isConclusive()
-                ? checks.compatibility.unserved().count()
-                : Long.MAX_VALUE;
+        long unreadableCount = checks.compatibility.isConclusive() ? checks.unservedCount() : Long.MAX_VALUE;
         StateOffer state = hasUsableState()
                 ? new StateOffer(
                         isSoleVoter ? StateOffer.Kind.OF_SOLE_VOTER : StateOffer.Kind.ORDINARY, checks.applied.origin())

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -45,6 +46,8 @@ final class StoredValueCheck {
     private final KryoCodec kryo;
     private final Iterator<StoredValue> stash;
     private final Iterator<StoredValue> messages;
+    private final Iterator<String> parts;
+    private String part = "";
     private Iterator<byte[]> replies;
     private Iterator<byte[]> keyedCommands = Collections.emptyIterator();
     private @Nullable RowKey nextKey;
@@ -57,18 +60,20 @@ final class StoredValueCheck {
         this.kryo = KryoCodec.get(codec.system());
         this.index = applied.index();
         this.term = applied.schemas().term();
-        this.stash = (applied.state() instanceof StoredValues state
-                        ? state.stashedCommands()
-                        : Stream.<StoredValue>empty())
+        Map<String, @Nullable Object> states = applied.partStates();
+        this.stash = states.values().stream()
+                .flatMap(each -> each instanceof StoredValues state ? state.stashedCommands() : Stream.empty())
                 .iterator();
-        this.messages = MessageTable.payloadsIn(rows(), kryo).iterator();
+        this.messages = states.values().stream()
+                .flatMap(state -> MessageTable.payloadsIn(StoredValues.rowsOf(state), kryo))
+                .iterator();
+        this.parts = states.keySet().iterator();
         this.replies = applied.sessions().replies().iterator();
-        this.nextKey = StoredReplies.first(rows()).orElse(null);
     }
 
     /** Only the latest state may be read from the disk store. */
     private Rows rows() {
-        return StoredValues.rowsOf(applied.state());
+        return StoredValues.rowsOf(applied.partStates().get(part));
     }
 
     /** Returns the estimated CPU time so far. */
@@ -91,6 +96,9 @@ final class StoredValueCheck {
                 bytes += checkReply(replies.next());
             } else if (keyedCommands.hasNext()) {
                 bytes += check(StoredValue.ofBytes(keyedCommands.next(), kryo), Place.REPLIES);
+            } else if (nextKey == null && parts.hasNext()) {
+                part = parts.next();
+                nextKey = StoredReplies.first(rows()).orElse(null);
             } else if (nextKey == null) {
                 return true;
             } else if (!loadKeys(nextKey)) {

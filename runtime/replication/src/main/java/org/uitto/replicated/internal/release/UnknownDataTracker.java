@@ -3,11 +3,13 @@ package org.uitto.replicated.internal.release;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.Omission;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -37,11 +39,20 @@ public final class UnknownDataTracker {
     }
 
     private final Set<Omission> omissions = new LinkedHashSet<>();
+
+    /** The parts of a shared log that lack data. The element null stands for the whole state. */
+    private final Set<@Nullable String> parts = new HashSet<>();
+
     private Extent extent = Extent.NONE;
     private Optional<NodeId> upToDateNode = Optional.empty();
 
     public boolean isEmpty() {
         return extent == Extent.NONE;
+    }
+
+    /** Returns whether the state of one part of a shared log may lack data. */
+    public boolean concerns(String part) {
+        return !parts.isEmpty() && (parts.contains(part) || parts.contains(null));
     }
 
     /** Returns whether whole events or the whole state are missing. */
@@ -77,6 +88,12 @@ public final class UnknownDataTracker {
      * @return whether this omission is new
      */
     public boolean record(Extent newExtent, Omission omission, Optional<NodeId> writer) {
+        return record(newExtent, omission, writer, null);
+    }
+
+    /** Like {@link #record(Extent, Omission, Optional)}, for one part of a shared log unless {@code part} is null. */
+    public boolean record(Extent newExtent, Omission omission, Optional<NodeId> writer, @Nullable String part) {
+        parts.add(part);
         if (newExtent.compareTo(extent) > 0) {
             extent = newExtent;
         }

@@ -20,6 +20,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RaftInput;
 
@@ -34,6 +35,7 @@ final class EventEndpoint {
     private final EventRetention retention;
     private final LongSupplier clock;
     private final LogLineageTracker lineage;
+    private final @Nullable SharedLog sharedLog;
     private @Nullable ActorRef<EventFeed.Input> feed;
     private @Nullable ActorRef<Purger.Input> purger;
     private Erasures sentErasures = Erasures.NONE;
@@ -49,7 +51,9 @@ final class EventEndpoint {
             CommittedState<?, ?> applied,
             EventRetention retention,
             LongSupplier clock,
-            LogLineageTracker lineage) {
+            LogLineageTracker lineage,
+            @Nullable SharedLog sharedLog) {
+        this.sharedLog = sharedLog;
         this.context = context;
         this.raft = raft;
         this.applied = applied;
@@ -69,7 +73,8 @@ final class EventEndpoint {
         ActorRef<EventFeed.Input> open = feed;
         if (open == null) {
             open = context.spawn(
-                    EventFeed.create(new FeedSetup(raft, retention, clock, lineage::origin, applied::entityOf)),
+                    EventFeed.create(
+                            new FeedSetup(raft, retention, clock, lineage::origin, applied::entityOf, sharedLog)),
                     "events",
                     DispatcherSelector.sameAsParent());
             context.watch(open); // If the feed fails, the replica restarts with it.
@@ -81,6 +86,12 @@ final class EventEndpoint {
 
     void request(GetEvents request) {
         feed().tell(new EventFeed.ReadRequest(request));
+    }
+
+    void request(ReplicaInput.GetPartEvents request) {
+        if (sharedLog != null) {
+            feed().tell(new EventFeed.PartReadRequest(request));
+        }
     }
 
     void request(GetEntityEvents request) {

@@ -53,6 +53,12 @@ final class NoticeQueue<State> {
         return opened != null;
     }
 
+    /** Returns whether parts of a shared log are starting, for which the later notices wait. */
+    boolean awaitsParts() {
+        StateStore<State> store = replica.machine.store();
+        return store != null && store.isOpening();
+    }
+
     /** Removes and returns the next notice; null if there is none, or if it must wait. */
     @Nullable
     StateMachineNotification poll(Replica<?, ?, ?> phase) {
@@ -70,7 +76,7 @@ final class NoticeQueue<State> {
     private boolean isReady(StateStore<State> store, Applying<?, ?, ?> phase) {
         StateMachineNotification first = notices.element();
         State state = replica.applied.state();
-        if (isLoading) {
+        if (isLoading || store.isOpening()) {
             return false;
         } else if (first instanceof SnapshotRestored restored) {
             return isOpen(store, restored);

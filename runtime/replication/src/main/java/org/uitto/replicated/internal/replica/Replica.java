@@ -21,7 +21,6 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
-import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.DeadlockDetector;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
@@ -85,8 +84,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
             ReplicaSetup setup, ReplicatedBehavior<Command, Event, State> behavior, Runnable onSelfStop) {
         return Behaviors.setup(context -> Behaviors.withTimers(scheduler -> {
             try {
-                var replica = new ReplicaContext<>(
-                        context, scheduler, setup, StateMachineDefinition.of(behavior), onSelfStop);
+                var replica = new ReplicaContext<>(context, scheduler, setup, behavior, onSelfStop);
                 return replica.definition.inheritsState()
                         ? AwaitingState.inheriting(replica)
                         : new Following<>(replica);
@@ -144,6 +142,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                 .onMessage(GetLeader.class, handling(replica.leader::onLeaderQuery))
                 .onMessage(GetEvents.class, handling(replica.events::request))
                 .onMessage(ReplicaInput.GetEntityEvents.class, handling(replica.events::request))
+                .onMessage(ReplicaInput.GetPartEvents.class, handling(replica.events::request))
                 .onMessage(ReplicaInput.GetErasure.class, handling(replica.events::request))
                 .onMessage(GetReplicaStatus.class, handling(replica.statuses::handle))
                 .onMessage(GetStateError.class, handling(replica.statuses::replyWithStateError))

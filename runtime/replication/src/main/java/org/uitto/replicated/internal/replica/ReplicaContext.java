@@ -12,6 +12,7 @@ import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
@@ -34,6 +35,8 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaft;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaftStatus;
 import org.uitto.replicated.internal.release.ReleaseChecks;
 import org.uitto.replicated.internal.session.ReplyBatcher;
+import org.uitto.replicated.internal.shared.SharedLog;
+import org.uitto.replicated.internal.shared.SharedStateMachine;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.Snapshotter;
@@ -55,7 +58,7 @@ final class ReplicaContext<Command, Event, State> {
     final StateMachine<Command, Event, State> machine;
     final ValueCodec codec;
     final CommittedState<Event, State> applied;
-    final RunningTimers<Command, State> timers;
+    final ReplicaTimers<Command, State> timers;
     final SignalDispatcher<State> signals;
     final EventAndReplySizeLimits limits;
     final ReplyBatcher replies;
@@ -90,21 +93,22 @@ final class ReplicaContext<Command, Event, State> {
             ActorContext<ReplicaInput> actor,
             TimerScheduler<ReplicaInput> scheduler,
             ReplicaSetup setup,
-            StateMachineDefinition<Command, Event, State> definition,
+            ReplicatedBehavior<Command, Event, State> behavior,
             Runnable onSelfStop) {
         this.setup = setup;
         this.actor = actor;
         this.scheduler = scheduler;
         this.onSelfStop = onSelfStop;
-        this.definition = definition;
+        this.definition = StateMachineDefinition.of(behavior);
+        SharedLog sharedLog = SharedLog.of(behavior);
         ActorSystem<?> system = actor.getSystem();
         NodeId self = setup.self();
         ConsistencyCheckSetup peers = setup.consistencyCheck();
 
         this.memory = new GroupMemoryLimit(
                 self, actor, scheduler, this::leaderContact, peers.network(), setup.version()::get);
-        this.machine = RowStateMachine.create(
-                definition,
+        this.machine = createMachine(
+                sharedLog,
                 new StateMachineContext(
                         system,
                         setup.clock(),
@@ -125,8 +129,7 @@ final class ReplicaContext<Command, Event, State> {
                                 this::requestSnapshot,
                                 setup.version()::isKnown,
                                 this::onStateClass,
-                                this::handOver)),
-                new GroupMessages.Setup(peers.group(), self, setup.proxies()));
+                                this::handOver)));
 
         setup.folders().onCorruption(failure -> execute(() -> storeFailure = failure));
         this.codec = new ValueCodec(system, setup.version()::get);
@@ -135,8 +138,7 @@ final class ReplicaContext<Command, Event, State> {
         if (definition.mayLogStates()) {
             applied.expectWholeStates();
         }
-        this.timers =
-                new RunningTimers<>(state -> machine.timers(state).next(), scheduler, setup.clock(), actor.getLog());
+        this.timers = createTimers();
         this.signals = new SignalDispatcher<>(machine, timers, applied, actor.getLog());
         this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
 
@@ -146,7 +148,7 @@ final class ReplicaContext<Command, Event, State> {
         this.raft = actor.spawn(setup.raft().apply(fromRaft), PeerTransport.RAFT, setup.raftProps());
         actor.watch(raft); // The replica cannot work without its Raft actor, so it stops with it.
 
-        this.events = new EventEndpoint(actor, raft, applied, setup.retention(), setup.clock(), lineage);
+        this.events = new EventEndpoint(actor, raft, applied, setup.retention(), setup.clock(), lineage, sharedLog);
         this.snapshots = new Snapshotter(
                 self,
                 setup.settings(),
@@ -193,6 +195,25 @@ final class ReplicaContext<Command, Event, State> {
         memory.start();
     }
 
+    @SuppressWarnings("unchecked") // The behavior of a shared log has the type arguments of its machine.
+    private StateMachine<Command, Event, State> createMachine(@Nullable SharedLog log, StateMachineContext context) {
+        return log != null
+                ? (StateMachine<Command, Event, State>)
+                        (StateMachine<?, ?, ?>) new SharedStateMachine(log, context, new ReplicaPartHost(this))
+                : RowStateMachine.create(
+                        definition,
+                        context,
+                        new GroupMessages.Setup(setup.consistencyCheck().group(), setup.self(), setup.proxies()));
+    }
+
+    @SuppressWarnings("unchecked") // Likewise.
+    private ReplicaTimers<Command, State> createTimers() {
+        return machine instanceof SharedStateMachine shared
+                ? (ReplicaTimers<Command, State>) (ReplicaTimers<?, ?>) new SharedTimers(
+                        shared, timersOf -> new RunningTimers<>(timersOf, scheduler, setup.clock(), actor.getLog()))
+                : new RunningTimers<>(state -> machine.timers(state).next(), scheduler, setup.clock(), actor.getLog());
+    }
+
     /** Runs {@code task} on the replica's thread. Thread-safe. */
     void execute(Runnable task) {
         actor.getSelf().tell(new ReplicaInput.RunTask(task));
@@ -200,7 +221,7 @@ final class ReplicaContext<Command, Event, State> {
 
     /** Returns whether reads wait for a verdict, or for a state that is being restored. */
     boolean holdsReads() {
-        return repair.holdsRequests() || notices.isOpening() || applied.index() < highestIndex;
+        return repair.holdsRequests() || notices.isOpening() || notices.awaitsParts() || applied.index() < highestIndex;
     }
 
     /** Requests Raft's status, which arrives at {@link Replica#onRaftStatus}. */

@@ -25,7 +25,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.TimerFired;
  * Runs the timers of the committed state while this node is the leader. Because they derive from the committed state,
  * the next leader has the same timers, and a lost event never starts one. Not thread-safe.
  */
-final class RunningTimers<Command, State> {
+final class RunningTimers<Command, State> implements ReplicaTimers<Command, State> {
     /** A wall-clock deadline is rechecked at this interval, because clocks are adjusted and machines are suspended. */
     private static final Duration RECHECK_INTERVAL = Duration.ofMinutes(1);
 
@@ -71,8 +71,8 @@ final class RunningTimers<Command, State> {
         this.log = log;
     }
 
-    /** Updates the timers after a replica signal; {@code state} is the committed state. */
-    void onSignal(State state, ReplicaSignal signal) {
+    @Override
+    public void onSignal(State state, ReplicaSignal signal) {
         if (signal instanceof ReplicaSignal.LeadershipLost) {
             isLeader = false;
             lastState = null;
@@ -84,8 +84,8 @@ final class RunningTimers<Command, State> {
         }
     }
 
-    /** Updates the timers of a leader, also after its store has loaded further ones. */
-    void refresh(State state) {
+    @Override
+    public void refresh(State state) {
         try {
             if (isLeader) {
                 update(state);
@@ -148,20 +148,16 @@ final class RunningTimers<Command, State> {
         return remaining.isNegative() ? Duration.ZERO : remaining;
     }
 
-    /** Reschedules a timer whose command cannot be handled at the moment. */
-    void postpone(Object key) {
+    @Override
+    public void postpone(Object key) {
         Running<Command> timer = running.get(key);
         if (timer != null) {
             scheduler.startSingleTimer(key, new TimerFired(key), RETRY_DELAY);
         }
     }
 
-    /**
-     * Handles a fired timer. Returns its command, unless it is not due yet or an uncommitted command has cancelled it.
-     *
-     * @param speculative the state after all handled commands
-     */
-    Optional<Command> fire(Object key, State speculative) {
+    @Override
+    public Optional<Command> fire(Object key, State speculative) {
         try {
             return commandIfDue(key, speculative);
         } catch (Throwable e) {
@@ -170,8 +166,8 @@ final class RunningTimers<Command, State> {
         }
     }
 
-    /** Returns the test of whether a state declares the timer that has just fired. */
-    Predicate<State> declares(Object key) {
+    @Override
+    public Predicate<State> declares(Object key) {
         Timer<Command> fired = Objects.requireNonNull(running.get(key)).timer;
         return state -> declared(key, fired, state).isPresent();
     }

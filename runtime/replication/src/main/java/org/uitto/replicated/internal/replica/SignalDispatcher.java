@@ -15,7 +15,7 @@ import org.uitto.replicated.internal.state.CommittedState;
  */
 final class SignalDispatcher<State> {
     private final StateMachine<?, ?, State> machine;
-    private final RunningTimers<?, State> timers;
+    private final ReplicaTimers<?, State> timers;
     private final CommittedState<?, State> applied;
     private final Logger log;
 
@@ -34,7 +34,7 @@ final class SignalDispatcher<State> {
      */
     SignalDispatcher(
             StateMachine<?, ?, State> machine,
-            RunningTimers<?, State> timers,
+            ReplicaTimers<?, State> timers,
             CommittedState<?, State> applied,
             Logger log) {
         this.machine = machine;

@@ -96,13 +96,15 @@ final class StatusReporter<Event, State> {
                 memory.reached(),
                 release.oldVersions(group.log().snapshot()),
                 applied.views(),
-                release.status());
+                release.status(),
+                applied.parts());
     }
 
     /** Computes the checksum in the background, like a snapshot. */
     private void digest(GroupStatus group, List<GetReplicaStatus> requesters) {
         ReplicaStatus status = status(group, "");
-        boolean isComparable = applied.isComparable(); // Otherwise its state legitimately differs from the others.
+        boolean isComparable = applied.isComparable()
+                && applied.isWhole(); // Otherwise its state legitimately differs from the others.
         if (!isComparable || !applied.hasState()) {
             requesters.forEach(requester -> requester.reply(status));
             return;

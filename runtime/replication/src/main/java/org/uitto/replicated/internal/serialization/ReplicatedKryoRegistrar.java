@@ -10,6 +10,7 @@ import static org.uitto.format.internal.WireFormat.ref;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import org.uitto.format.internal.WireFormat;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ActorRefSerializer;
 import org.uitto.kryo.KryoLimits;
@@ -27,6 +28,7 @@ import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
+import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
@@ -50,6 +52,8 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.protocol.TaggedFields;
 import org.uitto.replicated.internal.protocol.TaggedStatus;
+import org.uitto.replicated.internal.protocol.VersionRequest;
+import org.uitto.replicated.internal.shared.LogCommand;
 
 /**
  * Registers the Kryo serializers for the messages between proxies and replicas. Named in {@code uitto.kryo.registrars}.
@@ -87,6 +91,12 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int ACKNOWLEDGEMENT = 498;
     private static final int MEMORY_REPORT = 510;
     private static final int TAGGED_STATUS = 511;
+    private static final int ALIASED = 800;
+    private static final int GET_PART_EVENTS = 801;
+    private static final int ADD_PARTS = 802;
+    private static final int GET_PARTS = 803;
+    private static final int PART_NAMES = 804;
+    private static final int PART_ADDED = 805;
 
     // The tags of a leader's description.
     private static final int HAS_FIFTH_VERSION = 1;
@@ -117,6 +127,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         addEvents(messages, refs, limits);
         addStatus(messages, refs, limits);
         addOperations(messages, refs, limits);
+        addSharedLogs(messages, refs);
         addReplicaNotices(messages, limits);
     }
 
@@ -305,6 +316,22 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 input -> new TaggedStatus(StatusCodec.readTagged(input, limits)));
         messages.addFields(ReplicaInput.GetErasure.class, GET_ERASURE, TEXT, ref(refs));
         messages.addFields(ErasureProgress.class, ERASURE_PROGRESS, VAR_LONG, VAR_LONG, VAR_LONG, TEXT);
+    }
+
+    private static void addSharedLogs(MessageRegistry messages, ActorRefSerializer refs) {
+        messages.addFields(ProxyInput.Aliased.class, ALIASED, WireFormat.GROUP);
+        messages.addFields(
+                ReplicaInput.GetPartEvents.class,
+                GET_PART_EVENTS,
+                TEXT,
+                VAR_LONG,
+                TEXT,
+                ref(refs),
+                WireFormat.constant(VersionRequest.class));
+        messages.registrations().register(LogCommand.AddParts.class, ADD_PARTS);
+        messages.registrations().register(LogCommand.GetParts.class, GET_PARTS);
+        messages.registrations().register(LogCommand.PartNames.class, PART_NAMES);
+        messages.registrations().register(LogCommand.PartAdded.class, PART_ADDED);
     }
 
     private static void addOperations(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {

@@ -22,6 +22,7 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.LogLayout;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ViewStatus;
@@ -51,6 +52,12 @@ final class StatusCodec {
     private static final int UNREADABLE_COUNT = 41;
     private static final int SKIPS_DATA = 42;
     private static final int INCOMPATIBILITY = 43;
+    private static final int PART = 70;
+
+    // The tags of a part.
+    private static final int PART_GROUP = 1;
+    private static final int PART_STATE = 2;
+    private static final int PART_PROBLEM = 3;
 
     // The tags of a view.
     private static final int ENTITY_TYPE = 1;
@@ -105,7 +112,8 @@ final class StatusCodec {
                         Optional.empty(),
                         OldVersions.UNKNOWN,
                         List.of(),
-                        ReleaseStatus.COMPATIBLE),
+                        ReleaseStatus.COMPATIBLE,
+                        List.of()),
                 text);
     }
 
@@ -146,6 +154,13 @@ final class StatusCodec {
             fields.addNested(VIEW, own);
         }
         addRelease(fields, status.release());
+        for (PartStatus part : status.parts()) {
+            TaggedFields own = new TaggedFields()
+                    .addText(PART_GROUP, part.group())
+                    .addText(PART_STATE, part.state().name());
+            part.problem().ifPresent(problem -> own.addText(PART_PROBLEM, problem));
+            fields.addNested(PART, own);
+        }
         writeGroup(output, limits, status.group());
         fields.write(output);
         writeReplica(output, status);
@@ -172,7 +187,19 @@ final class StatusCodec {
                 fields.text(MEMORY_LIMIT),
                 oldVersionsIn(fields),
                 fields.nested(VIEW).stream().map(StatusCodec::viewIn).toList(),
-                releaseIn(fields));
+                releaseIn(fields),
+                fields.nested(PART).stream().map(StatusCodec::partIn).toList());
+    }
+
+    /** A state that a later release has added counts as one in which the part does not run. */
+    private static PartStatus partIn(TaggedFields fields) {
+        return new PartStatus(
+                fields.text(PART_GROUP).orElse(""),
+                Stream.of(PartStatus.State.values())
+                        .filter(state -> fields.text(PART_STATE).equals(Optional.of(state.name())))
+                        .findFirst()
+                        .orElse(PartStatus.State.SUSPENDED),
+                fields.text(PART_PROBLEM));
     }
 
     private static void addRelease(TaggedFields fields, ReleaseStatus release) {
@@ -246,7 +273,8 @@ final class StatusCodec {
             Optional<String> memoryLimit,
             OldVersions oldVersions,
             List<ViewStatus> views,
-            ReleaseStatus release) {
+            ReleaseStatus release,
+            List<PartStatus> parts) {
         return new ReplicaStatus(
                 group,
                 input.readVarLong(true),
@@ -257,7 +285,8 @@ final class StatusCodec {
                 memoryLimit,
                 oldVersions,
                 views,
-                release);
+                release,
+                parts);
     }
 
     private static void writeGroup(Output output, KryoLimits limits, GroupStatus group) {

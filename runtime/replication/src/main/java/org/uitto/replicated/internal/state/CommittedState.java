@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryMetadata;
@@ -24,6 +25,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.SchemaHistory;
@@ -34,6 +36,7 @@ import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.InheritedState;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.release.AppliedState;
 import org.uitto.replicated.internal.release.GroupClasses;
 import org.uitto.replicated.internal.release.MissingData;
@@ -46,6 +49,7 @@ import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
+import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 
 /**
@@ -202,6 +206,31 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
 
     public StateMachine.Constraints constraints() {
         return machine.constraints(state);
+    }
+
+    public List<PartStatus> parts() {
+        return machine.parts(state);
+    }
+
+    @Override
+    public Map<String, @Nullable Object> partStates() {
+        return machine.partStates(state);
+    }
+
+    /** Returns whether this node has computed all of the state, so that its bytes are those of the other replicas. */
+    public boolean isWhole() {
+        return failedEntities().count() == 0
+                && parts().stream().allMatch(part -> !part.isInLog() || part.state() == PartStatus.State.RUNNING);
+    }
+
+    /** Deserializes an event that was applied while its part of a shared log was suspended. */
+    public Object decode(String part, UnreadEvent event) throws CodecException {
+        return reader.decode(part, event);
+    }
+
+    /** Returns the listener for the differences between the stored state of a part of a shared log and the classes. */
+    public VersionListener<Omission> stateListenerOf(String part) {
+        return reader.stateListenerOf(part);
     }
 
     public FailedEntities failedEntities() {
@@ -495,9 +524,8 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
         try {
             state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), reader.stateListener));
-            snapshot.metadata()
-                    .get(EntryMetadata.VIEW_CHECKSUMS)
-                    .ifPresent(views -> store().ifPresent(store -> store.restoreBuiltViews(views)));
+            SnapshotCodec.schemasOnDisk(state).forEach(stored -> restoredSchemas.addAll(stored.all()));
+            restoreBuiltViews(snapshot);
         } catch (CodecException e) {
             if (!reader.skipped.needsOtherSnapshot()) {
                 reader.skip(Extent.STATE, reader.unknownIn(e, index));
@@ -511,6 +539,15 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         snapshot.schemasOnDisk.forEach(stored -> restoredSchemas.addAll(stored.all()));
         snapshot.differences.drainTo(reader.stateListener);
         state = machine.restore(snapshot.state);
+        if (state instanceof SharedState) { // Some of its parts may be on the heap.
+            restoreBuiltViews(snapshot.header);
+        }
+    }
+
+    private void restoreBuiltViews(SnapshotCodec.Opened snapshot) {
+        snapshot.metadata()
+                .get(EntryMetadata.VIEW_CHECKSUMS)
+                .ifPresent(views -> store().ifPresent(store -> store.restoreBuiltViews(views)));
     }
 
     private void restoreHeader(LogPosition position, SnapshotCodec.Opened snapshot) throws CodecException {

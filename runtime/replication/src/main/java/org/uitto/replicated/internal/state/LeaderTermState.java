@@ -394,6 +394,8 @@ public final class LeaderTermState<Command, Event, State> {
             return false;
         } else if (queued.entityId == null && startLoading(session, List.of(queued.command))) {
             return false; // What a query of the whole group needs depends on the commands before it.
+        } else if (entities.isForWholePart(queued.command)) {
+            mailboxes.enqueue(queued, false); // It loads there, without delaying the other parts.
         } else {
             return proposer.runHandler(queued);
         }

@@ -4,11 +4,13 @@ import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
@@ -18,15 +20,19 @@ import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LineageFormat;
+import org.uitto.replicated.internal.codec.PartFrame;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.release.UnknownDataTracker;
 import org.uitto.replicated.internal.release.UnknownDataTracker.Extent;
 import org.uitto.replicated.internal.release.VersionObserver;
 import org.uitto.replicated.internal.session.CommandEntry;
+import org.uitto.replicated.internal.shared.SharedStateMachine;
 
 /**
  * Reads the events of one log entry at a time, and records what this node's classes cannot represent during a rolling update. Not
@@ -55,6 +61,14 @@ final class LogEventReader<Event, State> {
     private final Consumer<Omission> omissionListener;
     private final Input entry = new Input();
     private VersionListener<Omission> eventListener = listener(this::onOtherEventVersion, this::comparesEvent);
+    private final VersionListener<Omission> wholeStateListener = eventListener.forWholeState();
+
+    /** Null unless the log is shared. */
+    private final @Nullable SharedStateMachine shared;
+
+    /** The part of a shared log whose data is being read, if any. */
+    private @Nullable String part;
+
     private long eventIndex;
     private long eventTerm;
     private long eventsToCompare;
@@ -73,10 +87,11 @@ final class LogEventReader<Event, State> {
         this.entities = entities;
         this.codec = codec;
         this.omissionListener = omissionListener;
+        this.shared = machine instanceof SharedStateMachine own ? own : null;
     }
 
     void expectWholeStates() {
-        eventListener = eventListener.forWholeState();
+        eventListener = wholeStateListener;
     }
 
     /** Starts to read the entry of a command, and returns its header. */
@@ -122,6 +137,9 @@ final class LogEventReader<Event, State> {
         eventIndex = atIndex;
         eventsToCompare = writtenAs.term() == eventTerm ? eventsToCompare - 1 : COMPARED_EVENTS;
         eventTerm = writtenAs.term();
+        if (shared != null && PartFrame.isNext(entry)) {
+            return Optional.of((Event) decodeFrame(shared, writtenAs.schemas()));
+        }
         try {
             return Optional.of((Event) codec.read(entry, writtenAs.schemas(), eventListener));
         } catch (CodecException e) {
@@ -134,6 +152,66 @@ final class LogEventReader<Event, State> {
             }
             return (Optional<Event>) placeholder;
         }
+    }
+
+    /** Reads the next event of a shared log. That of a part that does not run stays serialized. */
+    private InPart decodeFrame(SharedStateMachine parts, ClassShapes writtenAs) throws CodecException {
+        PartFrame frame = PartFrame.enter(entry);
+        if (parts.isRunning(frame.part())) {
+            return new InPart(frame.part(), decodeOfPart(frame.part(), entry, writtenAs));
+        }
+        byte[] bytes = entry.readBytes(frame.end() - frame.start());
+        return new InPart(frame.part(), new UnreadEvent(bytes, writtenAs, eventIndex, outlineOf(bytes, writtenAs)));
+    }
+
+    private @Nullable Object outlineOf(byte[] event, ClassShapes writtenAs) {
+        Input input = new Input(event);
+        input.setPosition(event.length);
+        Optional<Object> outline = placeholder(input, 0, writtenAs);
+        try {
+            return outline.isPresent() ? outline.get() : codec.read(new Input(event), writtenAs, omission -> {});
+        } catch (CodecException e) {
+            return null; // An event that erases data has no value of the application.
+        }
+    }
+
+    /** Deserializes an event of a part that was suspended. */
+    Object decode(String ofPart, UnreadEvent event) throws CodecException {
+        eventIndex = event.index();
+        // Kryo changes a string's last byte while it reads, and a snapshot may be writing the array.
+        return decodeOfPart(ofPart, new Input(event.bytes().clone()), event.schemas());
+    }
+
+    /** An event of a newer release fails only its entity, because a replica that skipped it could serve no part. */
+    private Object decodeOfPart(String ofPart, Input from, ClassShapes writtenAs) throws CodecException {
+        int start = from.position();
+        part = ofPart;
+        try {
+            return codec.read(
+                    from,
+                    writtenAs,
+                    Objects.requireNonNull(shared).mayLogStates(ofPart) ? wholeStateListener : eventListener);
+        } catch (CodecException e) {
+            return placeholder(from, start, writtenAs)
+                    .orElseThrow(() -> new CodecException(ofPart + ": " + e.getMessage(), e));
+        } finally {
+            part = null;
+        }
+    }
+
+    /** Returns the {@link #stateListener} for one part of a shared log. */
+    VersionListener<Omission> stateListenerOf(String ofPart) {
+        return new VersionListener<>() {
+            @Override
+            public void accept(Omission omission) {
+                skip(Extent.PARTS, omission, ofPart);
+            }
+
+            @Override
+            public void onOtherVersion(String className, boolean isNewer) {
+                stateListener.onOtherVersion(className, isNewer);
+            }
+        };
     }
 
     /** Offers the state machine the unreadable value between {@code start} and the position of {@code from}. */
@@ -188,7 +266,11 @@ final class LogEventReader<Event, State> {
     }
 
     void skip(Extent extent, Omission omission) {
-        if (skipped.record(extent, omission, leader)) {
+        skip(extent, omission, part);
+    }
+
+    private void skip(Extent extent, Omission omission, @Nullable String ofPart) {
+        if (skipped.record(extent, omission, leader, ofPart)) {
             omissionListener.accept(omission);
         }
     }

@@ -12,6 +12,7 @@ import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
@@ -53,7 +54,8 @@ public final class OpenedSnapshot {
             VersionDifferences<Omission> differences = new VersionDifferences<>();
             Object value = layout.readState(header.beforeEachRead(roomCheck), differences);
             List<ClassShapes> onDisk = SnapshotCodec.schemasOnDisk(value);
-            boolean isConverted = manifest.isPresent() != store.usesDisk();
+            // Each part of a shared log requests a snapshot for itself.
+            boolean isConverted = !(value instanceof SharedState) && manifest.isPresent() != store.usesDisk();
             return store.open(manifest.map(files -> new StateStore.Saved(
                                     value,
                                     folders.path(files.folder()),

@@ -24,6 +24,7 @@ import org.uitto.log.SnapshotChecksum;
 import org.uitto.log.store.SnapshotBytes;
 import org.uitto.log.store.SnapshotDraft;
 import org.uitto.log.store.internal.ManifestPrefix;
+import org.uitto.replicated.internal.codec.PartFrame;
 import org.uitto.replicated.internal.codec.StateCodec;
 import org.uitto.replicated.internal.codec.StateCodec.WrittenBy;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -31,6 +32,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.release.RemovedFields;
 import org.uitto.replicated.internal.session.Sessions;
+import org.uitto.replicated.internal.shared.SharedStateCodec;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
@@ -220,6 +222,9 @@ public final class SnapshotCodec {
      */
     Object readState(Opened opened, Consumer<Omission> omissions) throws CodecException {
         opened.metadata().get(EntryMetadata.CLASS_VERSIONS).ifPresent(versions()::restore);
+        if (opened.writer().serializerId() == PartFrame.SERIALIZER_ID) {
+            return SharedStateCodec.read(opened.state(), codec);
+        }
         byte[] schemas = opened.metadata().get(EntryMetadata.CLASS_SCHEMAS).orElse(new byte[0]);
         ClassShapes writtenAs = codec.readSchemas(schemas, 0, schemas.length);
         return states.readChunked(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);

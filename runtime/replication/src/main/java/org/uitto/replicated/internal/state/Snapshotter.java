@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.state;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -352,7 +353,10 @@ public final class Snapshotter implements SnapshotControl {
         Set<ClassSchema> used = applied.storedSchemas();
         RemovedFields removedFields = applied.removedFields();
         GroupClasses classes = applied.classes();
-        classes.add(applied.state().getClass().getName());
+        applied.partStates()
+                .values()
+                .forEach(state ->
+                        classes.add(Objects.requireNonNull(state).getClass().getName()));
         applied.store().ifPresent(store -> store.versions().onDisk().forEach(classes::add));
         StateOrigin origins = new StateOrigin(applied.codec(), classes);
         long origin = applied.origin();

@@ -65,10 +65,10 @@ public final class SimulatedStoreFiles implements StoreFiles {
     }
 
     @Override
-    public void link(String fromFolder, String name, String toFolder) {
+    public void link(String fromFolder, String name, String toFolder, String toName) {
         byte[] bytes = read(fromFolder, name, 0, (int) size(fromFolder, name));
-        delete(toFolder + "/" + name);
-        append(toFolder, name, bytes);
+        delete(toFolder + "/" + toName);
+        append(toFolder, toName, bytes);
     }
 
     @Override

@@ -1,0 +1,68 @@
+package org.uitto.entity.internal.routing;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.pekko.ConfigurationException;
+import org.uitto.internal.hosting.HostedType;
+
+/** The settings that select the shared log of a new entity type. */
+public final class SharedLogSettings {
+    private static final String DEFAULT = "uitto.entities.shared-log";
+    private static final String BY_TYPE = "uitto.entities.shared-log-by-type";
+    private static final String NONE = "none";
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
+
+    /** Words that look as if they turned the feature on or off. */
+    private static final Set<String> AMBIGUOUS = Set.of(NONE, "off", "on", "no", "yes", "false", "true", "own");
+
+    private SharedLogSettings() {}
+
+    /**
+     * Returns the group of the log for a type; empty for its own groups.
+     *
+     * @param groupCount the number of groups that the type is configured with
+     * @throws ConfigurationException if a setting is invalid
+     */
+    public static Optional<String> logOf(Config config, String type, int groupCount) {
+        Optional<String> log = parse(DEFAULT, config.getValue(DEFAULT)).filter(any -> groupCount == 1);
+        for (Map.Entry<String, ConfigValue> entry : config.getConfig(BY_TYPE).entrySet()) {
+            String setting = BY_TYPE + "." + entry.getKey();
+            Optional<String> own = parse(setting, entry.getValue());
+            if (String.join(".", ConfigUtil.splitPath(entry.getKey())).equals(type)) {
+                if (own.isPresent() && groupCount > 1) {
+                    throw invalid(
+                            setting,
+                            entry.getValue(),
+                            "entity type " + type + " has " + groupCount
+                                    + " groups, so it cannot be in a shared log. Remove this entry, or give the type one group.");
+                }
+                log = own;
+            }
+        }
+        return log;
+    }
+
+    private static Optional<String> parse(String setting, ConfigValue value) {
+        String name = String.valueOf(value.unwrapped());
+        if (name.equals(NONE)) {
+            return Optional.empty();
+        } else if (!NAME.matcher(name).matches() || AMBIGUOUS.contains(name.toLowerCase(Locale.ROOT))) {
+            throw invalid(
+                    setting,
+                    value,
+                    "\"" + name
+                            + "\" is not the name of a log. Use none, or a name such as main, of 1 to 80 letters, digits, '.', '-' or '_'.");
+        }
+        return Optional.of(HostedType.groupOfLog(name));
+    }
+
+    private static ConfigurationException invalid(String setting, ConfigValue value, String problem) {
+        return new ConfigurationException(setting + " (" + value.origin().description() + "): " + problem);
+    }
+}

@@ -1,0 +1,322 @@
+package org.uitto.entity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.entity.PurseCluster.TIMEOUT;
+import static org.uitto.entity.PurseCluster.joined;
+
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.LoopbackCluster;
+import org.uitto.Raft;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.records.Records;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.events.EventsGoneException;
+import org.uitto.internal.testing.Waiting;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.KeepEvents;
+import org.uitto.replicated.PartStatus;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.SnapshotOutcome;
+
+/** Runs a type with events, a type of records and a type without retained events in one log, on real nodes. */
+class SharedLogTest {
+    private static final String LINE = "uitto.entities.shared-log = main\n";
+    private static final GroupId LOG = new GroupId("shared-main");
+    private static final List<String> NODES = List.of("a", "b", "c");
+
+    private static final EntityTypeKey<Purse.Command> KEPT = EntityTypeKey.create(Purse.Command.class, "KeptPurse");
+    private static final EntityTypeKey<RecordCommand<Member>> MEMBER = RecordBehavior.typeKey("Member");
+    private static final Unique<Member> EMAIL =
+            Unique.of(MEMBER, "email", 1, member -> Optional.of(Key.of(member.email())));
+    private static final View<Member, Done> BY_CITY =
+            View.of(MEMBER, "by-city", 1, (id, member) -> List.of(View.row(Key.of(member.city()))));
+
+    record Member(String email, String city) implements KryoSerializable {}
+
+    static final class MemberBehavior extends RecordBehavior<Member> {
+        MemberBehavior(EntityContext<RecordCommand<Member>> context) {
+            super(context);
+        }
+    }
+
+    @KeepEvents
+    static final class KeptPurse extends Purse {
+        KeptPurse(String owner) {
+            super(owner);
+        }
+    }
+
+    @SuppressWarnings("NullAway.Init") // Each test creates it.
+    private LoopbackCluster cluster;
+
+    private void create(String settings, List<String> nodes) {
+        cluster = new LoopbackCluster(
+                ConfigFactory.parseString(settings).withFallback(Purse.REGISTRATIONS), nodes.toArray(String[]::new));
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private ActorSystem<Void> start(String node, String settings) {
+        ActorSystem<Void> system = startWithoutMembers(node, settings);
+        initMembers(system);
+        return system;
+    }
+
+    private ActorSystem<Void> startWithoutMembers(String node, String settings) {
+        ActorSystem<Void> system = cluster.startNode(node, settings);
+        ClusterSharding.get(system).init(Purse.entity());
+        ClusterSharding.get(system).init(Entity.of(KEPT, context -> new KeptPurse(context.getEntityId())));
+        return system;
+    }
+
+    private static void initMembers(ActorSystem<?> system) {
+        ClusterSharding.get(system)
+                .init(Entity.of(MEMBER, MemberBehavior::new).withUnique(EMAIL).withViews(BY_CITY));
+    }
+
+    private static long put(ActorSystem<?> system, EntityTypeKey<Purse.Command> key, String id, long amount) {
+        return joined(ClusterSharding.get(system)
+                .entityRefFor(key, id)
+                .<Long>ask(replyTo -> new Purse.Put(amount, replyTo), TIMEOUT));
+    }
+
+    private static long look(ActorSystem<?> system, EntityTypeKey<Purse.Command> key, String id) {
+        return joined(ClusterSharding.get(system)
+                .entityRefFor(key, id)
+                .read(Consistency.linearizable(), Purse.Look::new, TIMEOUT));
+    }
+
+    private static Records<Member> members(ActorSystem<?> system) {
+        return Records.of(system, MEMBER).withTimeout(TIMEOUT);
+    }
+
+    private void snapshot(String node) {
+        Waiting.await()
+                .until(() -> Set.of(SnapshotOutcome.Result.TAKEN, SnapshotOutcome.Result.NOTHING_NEW)
+                        .contains(joined(Raft.get(cluster.system(node))
+                                        .operations()
+                                        .takeSnapshot(LOG.value(), cluster.contact(node), TIMEOUT))
+                                .result()));
+    }
+
+    private Map<String, PartStatus.State> partsOn(String node) {
+        return joined(Raft.get(cluster.system(node)).operations().status(LOG.value(), cluster.contact(node), TIMEOUT))
+                .parts()
+                .stream()
+                .collect(Collectors.toMap(PartStatus::group, PartStatus::state));
+    }
+
+    private static List<Object> eventsOf(ActorSystem<?> system, EntityTypeKey<?> key, EventOffset after) {
+        return joined(Events.of(system)
+                        .currentEventsBySlices(key, 0, 1023, after)
+                        .runWith(Sink.seq(), system))
+                .stream()
+                .<Object>map(envelope ->
+                        envelope.event() instanceof EntityEvent.Happened happened ? happened.event() : envelope.event())
+                .toList();
+    }
+
+    private static Throwable failureOf(Executable call) {
+        return StageFailures.causeOf(assertThrows(CompletionException.class, call));
+    }
+
+    @Test
+    void typesShareOneGroupAndKeepTheirFeatures() {
+        create(LINE, NODES);
+        NODES.forEach(node -> start(node, ""));
+        ActorSystem<Void> client = cluster.startClient("client");
+
+        assertEquals(5, put(client, Purse.KEY, "anna", 5));
+        assertEquals(7, put(client, KEPT, "anna", 7));
+        assertTrue(joined(members(client).create("1", new Member("anna@example.org", "Oulu"))));
+        assertInstanceOf(
+                ReplicationException.DuplicateKey.class,
+                failureOf(() -> joined(members(client).create("2", new Member("anna@example.org", "Turku")))));
+
+        assertEquals(5, look(cluster.system("b"), Purse.KEY, "anna"));
+        assertEquals(
+                Set.of("1"),
+                joined(members(client).list(members(client).query(BY_CITY).prefix("Oulu")))
+                        .keySet());
+        assertEquals(1, joined(ClusterSharding.get(client).count(KEPT, TIMEOUT)));
+        assertEquals(List.of(new Purse.Changed(7)), eventsOf(client, KEPT, EventOffset.NONE));
+        NODES.forEach(node ->
+                assertEquals(List.of(LOG), Raft.get(cluster.system(node)).groups()));
+        assertTrue(failureOf(() -> joined(EntitySplitting.of(client).split(Purse.KEY, 512, TIMEOUT)))
+                .toString()
+                .contains("uitto move Purse --to own"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aTypeStaysWhereItIsWhenTheSettingChanges() {
+        create("", List.of("a"));
+        ActorSystem<Void> first = cluster.startNode("a", "");
+        ClusterSharding.get(first).init(Purse.entity());
+        put(first, Purse.KEY, "anna", 5);
+        cluster.stop("a");
+        put(start("a", LINE), KEPT, "anna", 7);
+
+        for (String settings : List.of("", "uitto.entities.shared-log = other", LINE)) {
+            cluster.stop("a");
+            ActorSystem<Void> system = start("a", settings);
+
+            assertEquals(5, look(system, Purse.KEY, "anna"));
+            assertEquals(7, look(system, KEPT, "anna"));
+            Waiting.await()
+                    .untilAsserted(() -> assertEquals(
+                            List.of(new GroupId("entities-Purse"), LOG),
+                            Raft.get(system).groups()));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aSuspendedTypeKeepsItsDataThroughSnapshots() {
+        create(LINE, List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        joined(members(system).create("1", new Member("anna@example.org", "Oulu")));
+        snapshot("a");
+        joined(members(system).create("2", new Member("bert@example.org", "Oulu")));
+
+        for (int amount = 1; amount <= 2; amount++) {
+            cluster.stop("a");
+            system = startWithoutMembers("a", "");
+            for (int i = 0; i < 3; i++) {
+                put(system, Purse.KEY, "anna", amount);
+                snapshot("a");
+            }
+            assertEquals(PartStatus.State.SUSPENDED, partsOn("a").get("entities-Member"));
+        }
+        Records<Member> records = members(system);
+        Throwable refusal = failureOf(() -> joined(records.create("3", new Member("carl@example.org", "Oulu"))));
+        assertInstanceOf(ReplicationException.NotLeader.class, refusal);
+        assertTrue(refusal.toString().contains("has not initialized entities-Member"), refusal.toString());
+        initMembers(system);
+
+        assertInstanceOf(
+                ReplicationException.DuplicateKey.class,
+                failureOf(() -> joined(records.create("3", new Member("bert@example.org", "Turku")))));
+        assertEquals(
+                Set.of("1", "2"),
+                joined(records.list(records.query(BY_CITY).prefix("Oulu"))).keySet());
+        assertEquals(9, look(system, Purse.KEY, "anna"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aLeaderThatLacksATypeHandsOverToOneThatHasIt() {
+        create(LINE, NODES);
+        NODES.forEach(node -> start(node, ""));
+        ActorSystem<Void> client = cluster.startClient("client");
+        joined(members(client).create("1", new Member("anna@example.org", "Oulu")));
+        cluster.stop("a");
+        ActorSystem<Void> lacking = startWithoutMembers("a", "");
+        Waiting.await()
+                .until(() -> joined(Raft.get(lacking).operations().readiness(TIMEOUT))
+                        .isReady());
+
+        joined(Raft.get(client).operations().transferLeadership(LOG.value(), Optional.of(new NodeId("a")), TIMEOUT));
+        assertTrue(joined(members(lacking).create("2", new Member("bert@example.org", "Oulu"))));
+        assertEquals(2, joined(members(lacking).all()).size());
+
+        initMembers(lacking);
+        Waiting.await().until(() -> partsOn("a").get("entities-Member") == PartStatus.State.RUNNING);
+        assertEquals(2, joined(members(lacking).query(BY_CITY).count(TIMEOUT)));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aNodeWithoutDataOrTheSettingFindsTheLog(@TempDir Path emptyDisk) {
+        create("", NODES);
+        NODES.forEach(node -> start(node, LINE));
+        put(cluster.system("a"), KEPT, "anna", 7);
+        cluster.stop("c");
+
+        ActorSystem<Void> replaced =
+                start("c", "uitto.data-directory = " + ConfigUtil.quoteString(emptyDisk.toString()));
+
+        assertEquals(7, look(replaced, KEPT, "anna"));
+        Waiting.await()
+                .untilAsserted(
+                        () -> assertEquals(List.of(LOG), Raft.get(replaced).groups()));
+        Waiting.await()
+                .until(() -> partsOn("c").values().stream()
+                                .filter(PartStatus.State.RUNNING::equals)
+                                .count()
+                        == 3);
+    }
+
+    @Test
+    @Tag("thorough")
+    void aStreamHasEveryEventOrFails() {
+        create(LINE + "uitto.snapshot.retained-log-bytes = 1", List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        put(system, KEPT, "anna", 1);
+        put(system, Purse.KEY, "anna", 2);
+        EventOffset afterFirst = joined(Events.of(system).endOffset(Purse.KEY).runWith(Sink.head(), system));
+        for (int i = 0; i < 3; i++) {
+            put(system, KEPT, "anna", 3);
+            snapshot("a");
+        }
+        put(system, Purse.KEY, "anna", 4);
+
+        assertEquals(Stream.of(1, 3, 3, 3).map(Purse.Changed::new).toList(), eventsOf(system, KEPT, EventOffset.NONE));
+        assertInstanceOf(EventsGoneException.class, failureOf(() -> eventsOf(system, Purse.KEY, EventOffset.NONE)));
+        assertEquals(List.of(new Purse.Changed(4)), eventsOf(system, Purse.KEY, afterFirst));
+
+        cluster.stop("a");
+        ActorSystem<Void> keeping = start("a", "uitto.events.keep = all");
+        assertInstanceOf(EventsGoneException.class, failureOf(() -> eventsOf(keeping, Purse.KEY, EventOffset.NONE)));
+    }
+
+    @Test
+    @Tag("thorough")
+    void anErasureConcernsOnlyTheEntityOfItsType() {
+        create(LINE + "uitto.erasure.delay = 10 ms", List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        put(system, KEPT, "anna", 1);
+        put(system, KEPT, "bert", 2);
+        put(system, Purse.KEY, "anna", 3);
+        EntityErasure erasure = EntityErasure.of(system);
+
+        joined(erasure.erase(KEPT, "anna", TIMEOUT));
+
+        assertTrue(joined(erasure.awaitCompletion(KEPT, "anna", TIMEOUT)).isComplete());
+        assertFalse(joined(erasure.status(Purse.KEY, "anna", TIMEOUT)).isErased());
+        assertEquals(
+                List.of(new Purse.Changed(2), new EntityEvent.Deleted("anna")),
+                eventsOf(system, KEPT, EventOffset.NONE));
+        assertEquals(3, look(system, Purse.KEY, "anna"));
+    }
+}

@@ -1,0 +1,113 @@
+package org.uitto.internal.hosting;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.uitto.log.GroupId;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.shared.SharedAddressing;
+import org.uitto.replicated.internal.shared.SharedLog;
+
+/** Runs this node's replicas of shared logs, and keeps their list in its journal. Used by the actor of the {@link TypePlacement}. */
+final class LocalSharedLogs {
+
+    private final LocalReplicaRunner hosting;
+    private final Aliases aliases;
+    private final Function<String, EntityAddressing> addressing;
+    private final Map<GroupId, SharedLog> started = new TreeMap<>();
+    private final Set<GroupId> unlisted = new TreeSet<>();
+    private final org.apache.pekko.actor.ActorRef list;
+
+    /** Null until the list is loaded. */
+    private @Nullable Set<GroupId> listed;
+
+    /** @param tasks runs a task in the actor, and then lets it continue */
+    LocalSharedLogs(
+            NodeEnvironment environment,
+            LocalReplicaRunner hosting,
+            Aliases aliases,
+            Function<String, EntityAddressing> addressing,
+            Executor tasks) {
+
+        this.hosting = hosting;
+        this.aliases = aliases;
+        this.addressing = addressing;
+        this.list = environment.spawn(
+                SharedLogList.props(
+                        environment.settings().node().orElseThrow(), logs -> tasks.execute(() -> onStored(logs))),
+                "uitto-shared-logs");
+    }
+
+    private void onStored(Set<GroupId> logs) {
+        listed = logs;
+        unlisted.removeAll(logs);
+        unlisted.forEach(this::write); // The store may have restarted.
+        logs.forEach(this::start);
+    }
+
+    private void write(GroupId log) {
+        list.tell(new SharedLogList.Add(log), org.apache.pekko.actor.ActorRef.noSender());
+    }
+
+    boolean isLoaded() {
+        return listed != null;
+    }
+
+    /** Returns the logs that exist, and that this node has used. */
+    Set<GroupId> listed() {
+        return listed == null ? Set.of() : listed;
+    }
+
+    /** Returns whether a log that exists is in the list; otherwise it starts to add it. */
+    boolean ensureListed(GroupId log) {
+        if (!listed().contains(log) && unlisted.add(log)) {
+            write(log);
+        }
+        return listed().contains(log);
+    }
+
+    boolean isStarted(GroupId log) {
+        return started.containsKey(log);
+    }
+
+    /** Starts the replica of a log, unless this process has. */
+    SharedLog start(GroupId group) {
+        SharedLog log = started.get(group);
+        if (log == null) {
+            log = new SharedLog(
+                    new SharedAddressing(addressing),
+                    parts -> parts.forEach(part -> aliases.add(new GroupId(part), group)));
+            hosting.start(new ReplicaDefinition(
+                    group, log::behavior, Set.of(), Optional.empty(), OptionalInt.empty(), Optional.empty()));
+            started.put(group, log);
+        }
+        return log;
+    }
+
+    /** Runs a type in a log as soon as that has it. */
+    void attach(HostedType type, GroupId log) {
+        detach(type, Optional.of(log));
+        start(log)
+                .attach(
+                        type.group(),
+                        new SharedLog.PartType(
+                                () -> StateMachineDefinition.of(type.part()),
+                                hosting.retainsEvents(new GroupId(type.group()), type.part())));
+    }
+
+    /** Withdraws a type from all logs but {@code except}. */
+    void detach(HostedType type, Optional<GroupId> except) {
+        started.forEach((group, log) -> {
+            if (!except.equals(Optional.of(group))) {
+                log.detach(type.group());
+            }
+        });
+    }
+}

@@ -1,0 +1,79 @@
+package org.uitto.internal.hosting;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.pattern.BackoffOpts;
+import org.apache.pekko.pattern.BackoffSupervisor;
+import org.apache.pekko.persistence.RecoveryCompleted;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.log.store.internal.LogJournalActor;
+
+/** Persists the names of the shared logs that this node must read before it creates an entity type. Restarts after a failure of the journal. */
+public final class SharedLogList extends LogJournalActor {
+    /** Requests that the list have a log. */
+    record Add(GroupId log) implements NoSerializationVerificationNeeded, DeadLetterSuppression {}
+
+    private final NodeId node;
+    private final Consumer<Set<GroupId>> onStored;
+    private final Set<GroupId> logs = new TreeSet<>();
+
+    private SharedLogList(NodeId node, Consumer<Set<GroupId>> onStored) {
+        this.node = node;
+        this.onStored = onStored;
+    }
+
+    /** @param onStored receives the list after each recovery and each write */
+    static Props props(NodeId node, Consumer<Set<GroupId>> onStored) {
+        Props store = Props.create(SharedLogList.class, () -> new SharedLogList(node, onStored));
+        return BackoffSupervisor.props(
+                BackoffOpts.onStop(store, "store", Duration.ofSeconds(1), Duration.ofSeconds(30), 0));
+    }
+
+    /** Returns the persistence id. Each event is the group name of a log, as a string. */
+    public static String persistenceId(NodeId node) {
+        return "uitto/cluster/shared-logs/" + node;
+    }
+
+    @Override
+    public String persistenceId() {
+        return persistenceId(node);
+    }
+
+    @Override
+    public Receive createReceiveRecover() {
+        return receiveBuilder()
+                .match(String.class, name -> logs.add(new GroupId(name)))
+                .match(RecoveryCompleted.class, completed -> report())
+                .build();
+    }
+
+    @Override
+    public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
+        journalLog().error(cause, "Cannot read {}. This node creates no entity type until it can.", persistenceId());
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder().match(Add.class, this::write).build();
+    }
+
+    private void write(Add request) {
+        if (!logs.contains(request.log())) {
+            persist(request.log().value(), done -> {
+                logs.add(request.log());
+                report();
+            });
+        }
+    }
+
+    private void report() {
+        onStored.accept(new TreeSet<>(logs));
+    }
+}

@@ -1,0 +1,85 @@
+package org.uitto.replicated.internal.shared;
+
+import com.esotericsoftware.kryo.io.Input;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.pekko.actor.Address;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.replicated.Envelope;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
+import org.uitto.replicated.internal.part.Blank;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.UnreadEvent;
+
+/** Describes the commands and events of a shared log by those of its parts. Entity ids become {@linkplain InPart#keyOf keys} that name their part. */
+public final class SharedAddressing implements EntityAddressing {
+    private final Function<String, EntityAddressing> factory;
+    private final EntityAddressing ofAnyPart;
+    private final Map<String, EntityAddressing> byPart = new ConcurrentHashMap<>();
+
+    /** @param factory describes a part by its name alone, because this node may not run it. It accepts any name */
+    public SharedAddressing(Function<String, EntityAddressing> factory) {
+        this.factory = factory;
+        this.ofAnyPart = factory.apply("");
+    }
+
+    private EntityAddressing of(String part) {
+        EntityAddressing known = byPart.get(part);
+        return known != null ? known : byPart.computeIfAbsent(part, factory);
+    }
+
+    @Override
+    public Address addressOf(Object command) {
+        if (command instanceof SharedLeadership.AwaitPart await) {
+            return new Address(await.key(), 0, command, null, false, "");
+        } else if (command instanceof InPart inPart) {
+            Address own = of(inPart.part()).addressOf(inPart.value());
+            return new Address(
+                    InPart.keyOf(inPart.part(), own.entityId()),
+                    own.slice(),
+                    own.message(),
+                    own.activation(),
+                    own.isErasure(),
+                    own.dropReason());
+        }
+        return new Address("", 0, command, null, false, ""); // It waits for no part.
+    }
+
+    @Override
+    public Object messageOf(Object command) {
+        return command instanceof InPart inPart ? ofAnyPart.messageOf(inPart.value()) : command;
+    }
+
+    @Override
+    public boolean isForWholePart(Object command) {
+        return command instanceof InPart inPart
+                && !(inPart.value() instanceof Envelope)
+                && of(inPart.part()).addressOf(inPart.value()).entityId() == null;
+    }
+
+    @Override
+    public Subject subjectOf(Object event) {
+        Object value = InPart.unwrap(event) instanceof UnreadEvent unread ? unread.outline() : InPart.unwrap(event);
+        if (!(event instanceof InPart inPart) || value == null || value == Blank.INSTANCE) {
+            return new Subject("", 0, event, false, Impact.NONE, null);
+        }
+        Subject own = of(inPart.part()).subjectOf(value);
+        return own.entityId().isEmpty()
+                ? own
+                : new Subject(
+                        InPart.keyOf(inPart.part(), own.entityId()),
+                        own.slice(),
+                        own.content(),
+                        own.isOfApplication(),
+                        own.impact(),
+                        own.stashChange());
+    }
+
+    @Override
+    public Optional<Object> placeholder(String manifest, Input event, ClassShapes writtenAs) {
+        return ofAnyPart.placeholder(manifest, event, writtenAs);
+    }
+}

@@ -1,0 +1,142 @@
+package org.uitto.replicated.internal.shared;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.KeepEvents;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.machine.StateMachineDefinition;
+
+/**
+ * One shared log on one node: the parts that the application runs in it, and the catalog that the node's replica has committed. It outlives restarts of that replica.
+ * Thread-safe.
+ */
+public final class SharedLog {
+    /** The start of the group name of each shared log. */
+    public static final String PREFIX = "shared-";
+
+    /**
+     * A part that this node runs.
+     *
+     * @param definition is called for each start of the part
+     * @param retainsEvents whether its events are kept beyond the log
+     */
+    public record PartType(Supplier<StateMachineDefinition<?, ?, ?>> definition, boolean retainsEvents) {}
+
+    final SharedAddressing addressing;
+    private final Consumer<List<String>> onParts;
+    private final Map<String, PartType> types = new ConcurrentSkipListMap<>();
+    private final Map<String, Long> changeIndexes = new ConcurrentHashMap<>();
+    private volatile Catalog catalog = Catalog.EMPTY;
+    private volatile Consumer<String> onAttached = part -> {};
+
+    /** @param onParts receives the names in each committed catalog, on the replica's thread */
+    public SharedLog(SharedAddressing addressing, Consumer<List<String>> onParts) {
+        this.addressing = addressing;
+        this.onParts = onParts;
+    }
+
+    /** Runs a part on this node as soon as the log has it. */
+    public void attach(String part, PartType type) {
+        if (types.putIfAbsent(part, type) == null) {
+            onAttached.accept(part);
+        }
+    }
+
+    /** Withdraws a part that the log does not have. */
+    public void detach(String part) {
+        types.remove(part);
+    }
+
+    /** Returns a new behavior, which stands for the {@link SharedStateMachine} of this log. */
+    public ReplicatedBehavior<Object, Object, SharedState> behavior() {
+        return new LogBehavior(this);
+    }
+
+    /** Returns the log that {@code behavior} stands for; null for any other behavior. */
+    public static @Nullable SharedLog of(ReplicatedBehavior<?, ?, ?> behavior) {
+        return behavior instanceof LogBehavior own ? own.log : null;
+    }
+
+    Map<String, PartType> types() {
+        return types;
+    }
+
+    /** Returns whether the events of a part are kept beyond the log. Those of a part that this node does not run are. */
+    public boolean retains(String part) {
+        PartType type = types.get(part);
+        return type == null || type.retainsEvents();
+    }
+
+    /** Returns an index before which the log has no event of a part. */
+    public long firstIndexOf(String part) {
+        Catalog.Row row = catalog.find(part);
+        return row == null ? 1 : row.firstIndex();
+    }
+
+    /** Returns an index after which the applied entries have no event of a part. */
+    public long lastIndexOf(String part) {
+        return changeIndexes.getOrDefault(part, Long.MAX_VALUE);
+    }
+
+    void onChanged(String part, long appliedIndex) {
+        changeIndexes.put(part, appliedIndex);
+    }
+
+    void onCommitted(Catalog committed) {
+        catalog = committed;
+        onParts.accept(committed.names());
+    }
+
+    /** Sets the listener of a replica that is starting. */
+    void onAttached(Consumer<String> listener) {
+        onAttached = listener;
+    }
+
+    @KeepEvents // The history omits the events of the parts that keep none.
+    private static final class LogBehavior extends ReplicatedBehavior<Object, Object, SharedState>
+            implements StateMachineDefinition.Provider<Object, Object, SharedState> {
+        private final SharedLog log;
+
+        LogBehavior(SharedLog log) {
+            this.log = log;
+        }
+
+        @Override
+        public StateMachineDefinition<Object, Object, SharedState> definition() {
+            return new StateMachineDefinition<>(
+                    context -> {
+                        throw needsReplica();
+                    },
+                    log.addressing,
+                    LogBehavior.class,
+                    true,
+                    null);
+        }
+
+        @Override
+        protected SharedState emptyState() {
+            return SharedState.EMPTY;
+        }
+
+        @Override
+        protected CommandHandler<Object, Object, SharedState> commandHandler() {
+            throw needsReplica();
+        }
+
+        @Override
+        protected EventHandler<SharedState, Object> eventHandler() {
+            throw needsReplica();
+        }
+
+        private static IllegalStateException needsReplica() {
+            return new IllegalStateException("Only a replica can run a shared log");
+        }
+    }
+}

@@ -1,0 +1,402 @@
+package org.uitto.replicated.internal.shared;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.zip.CRC32C;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.PartStatus;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.RejectionException;
+import org.uitto.replicated.internal.machine.ReplicaNotice;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.machine.Traced;
+import org.uitto.replicated.internal.machine.UnreadableValues;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.UnreadEvent;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.shared.Catalog.Row;
+import org.uitto.replicated.internal.shared.SharedLeadership.AwaitPart;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** The state machine of a shared log. It passes each command and event to the machine of its part, which does not know that it shares the log. */
+public final class SharedStateMachine implements StateMachine<Object, Object, SharedState> {
+    private final SharedLog log;
+    private final StateMachineContext context;
+    private final PartHost host;
+    private final PartRunners runners;
+    private final PartSignals signals;
+    private final SharedStore store;
+
+    /** The decision of one part. */
+    private record Handled(PartRunner runner, Decision<Object, Object> decision) {}
+
+    /** What the parts have decided for the latest command, until it is proposed. */
+    private final List<Handled> handled = new ArrayList<>();
+
+    public SharedStateMachine(SharedLog log, StateMachineContext context, PartHost host) {
+        this.log = log;
+        this.context = context;
+        this.host = host;
+        this.runners = new PartRunners(log, context, host, new RunnerListener());
+        this.signals = new PartSignals(context, runners);
+        this.store = new SharedStore(runners, host, Objects.requireNonNull(context.storage()));
+    }
+
+    private final class RunnerListener implements PartRunners.Listener {
+        @Override
+        public void onRunning(PartRunner runner, Object state) {
+            store.onStarted(runner);
+            signals.catchUp(runner, state, host.appliedIndex());
+            release(runner.row.name());
+        }
+
+        @Override
+        public void onFailed(String part) {
+            store.onStarted(null);
+            release(part);
+        }
+
+        private void release(String part) {
+            SharedLeadership leadership = signals.leadership();
+            if (leadership != null) {
+                leadership.release(part);
+            }
+        }
+
+        @Override
+        public boolean isLeading() {
+            return signals.leadership() != null;
+        }
+    }
+
+    /** Returns whether a part runs. The events of any other must stay serialized. */
+    public boolean isRunning(String part) {
+        return runners.running(part) != null;
+    }
+
+    /** Returns whether the events of a part that runs or is starting may replace whole states. */
+    public boolean mayLogStates(String part) {
+        return Objects.requireNonNull(runners.find(part)).mayLogStates;
+    }
+
+    @Override
+    public SharedState emptyState() {
+        return restore(SharedState.EMPTY);
+    }
+
+    @Override
+    public SharedState restore(Object snapshot) {
+        store.restore((SharedState) snapshot);
+        signals.reset();
+        return (SharedState) snapshot;
+    }
+
+    @Override
+    public StateStore<SharedState> store() {
+        return store;
+    }
+
+    @Override
+    public Decision<Object, SharedState> handle(SharedState state, Object command) {
+        handled.clear();
+        Object plain = command instanceof Traced traced ? traced.command() : command;
+        if (plain instanceof InPart inPart) {
+            return handle(
+                    state,
+                    inPart,
+                    command instanceof Traced traced ? new Traced(inPart.value(), traced.trace()) : inPart.value());
+        } else if (plain instanceof AwaitPart await) {
+            Objects.requireNonNull(signals.leadership()).hold(await);
+            return Decision.none(state);
+        }
+        return plain instanceof LogCommand.AddParts add ? addParts(state, add) : read(state, plain);
+    }
+
+    private Decision<Object, SharedState> handle(SharedState state, InPart inPart, Object command) {
+        PartRunner runner = runnerFor(state, inPart);
+        runners.touch(inPart.part());
+        Decision<Object, Object> own = runner.machine.handle(stateOf(state, runner), command);
+        if (own.events().isEmpty()) {
+            return own.withEvents(List.of(), state);
+        }
+        handled.add(new Handled(runner, own));
+        List<Object> events = new ArrayList<>(own.events().size());
+        for (Object event : own.events()) {
+            events.add(new InPart(inPart.part(), event));
+        }
+        return own.withEvents(events, state.with(runner.row, own.state()));
+    }
+
+    private Decision<Object, SharedState> addParts(SharedState state, LogCommand.AddParts add) {
+        if (context.protocolVersion().getAsInt() < ProtocolVersion.SEVENTH) {
+            throw new RejectionException(
+                    Rejection.of(
+                            "A shared log needs protocol version 7. Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
+        }
+        List<Object> events = add.parts().stream()
+                .distinct()
+                .filter(part -> state.catalog.find(part) == null && log.types().containsKey(part))
+                .<Object>map(part -> new LogCommand.PartAdded(part, host.appliedIndex() + 1))
+                .toList();
+        SharedState after = apply(state, events);
+        return namesIn(after, add.replyTo()).withEvents(events, after);
+    }
+
+    private static Decision<Object, SharedState> namesIn(SharedState state, ActorRef<LogCommand.PartNames> replyTo) {
+        return Decision.of(
+                state,
+                List.of(new Step.Reply(replyTo.unsafeUpcast(), new LogCommand.PartNames(state.catalog.names()))));
+    }
+
+    @Override
+    public Decision<Object, SharedState> read(SharedState state, Object command) {
+        if (command instanceof LogCommand.GetParts query) {
+            return namesIn(state, query.replyTo());
+        } else if (command instanceof InPart inPart) {
+            PartRunner runner = runnerFor(state, inPart);
+            Decision<Object, Object> own = runner.machine.read(stateOf(state, runner), inPart.value());
+            return own.withEvents(own.events(), state);
+        }
+        throw new RejectionException(Rejection.of("A shared log takes only commands for its entity types, and not "
+                + command.getClass().getName() + ". Send it to a type's group."));
+    }
+
+    /** Returns the runner that can handle {@code command}, or rejects it. */
+    private PartRunner runnerFor(SharedState state, InPart command) {
+        PartRunner runner = runners.running(command.part());
+        if (runner == null) {
+            throw new RejectionException(new Rejection(
+                    ErrorCode.PART_UNAVAILABLE,
+                    "The request had no effect. " + runners.problemOf(command.part(), state)));
+        } else if (command.value() instanceof CodecException unreadable) {
+            throw new RejectionException(Rejection.of(String.valueOf(unreadable.getMessage())));
+        }
+        return runner;
+    }
+
+    private static Object stateOf(SharedState state, PartRunner runner) {
+        return Objects.requireNonNull(state.stateOf(runner.row));
+    }
+
+    @Override
+    public @Nullable Object prerequisite(SharedState state, Object command) {
+        if (!(command instanceof InPart inPart)) {
+            return null;
+        }
+        PartRunner runner = runners.running(inPart.part());
+        if (runner == null) {
+            boolean mayWait = state.catalog.find(inPart.part()) != null
+                    && Objects.requireNonNull(signals.leadership()).mayWait(runners.isStarting(inPart.part()));
+            return mayWait
+                    ? new AwaitPart(Objects.requireNonNull(
+                            log.addressing.addressOf(command).entityId()))
+                    : null;
+        }
+        Object first = runner.machine.prerequisite(stateOf(state, runner), inPart.value());
+        return first == null ? null : new InPart(inPart.part(), first);
+    }
+
+    @Override
+    public boolean isAllowedInDispute(SharedState state, Object command, boolean isRead) {
+        if (!(command instanceof InPart inPart)) {
+            return command instanceof LogCommand.GetParts || command instanceof AwaitPart;
+        }
+        PartRunner runner = runners.running(inPart.part());
+        return runner != null && runner.machine.isAllowedInDispute(stateOf(state, runner), inPart.value(), isRead);
+    }
+
+    @Override
+    public SharedState apply(SharedState state, List<Object> events) {
+        SharedState after = state;
+        Map<String, List<InPart>> byPart = new LinkedHashMap<>();
+        for (Object event : events) {
+            if (event instanceof LogCommand.PartAdded added) {
+                after = after.withPart(added.part(), added.firstIndex(), new SuspendedPart(null));
+            } else {
+                byPart.computeIfAbsent(((InPart) event).part(), first -> new ArrayList<>())
+                        .add((InPart) event);
+            }
+        }
+        for (Map.Entry<String, List<InPart>> part : byPart.entrySet()) {
+            Row row = Objects.requireNonNull(after.catalog.find(part.getKey()), part.getKey());
+            after = after.with(row, applyTo(after, row, part.getValue()));
+        }
+        return after;
+    }
+
+    private Object applyTo(SharedState state, Row row, List<InPart> events) {
+        PartRunner runner = runners.running(row.name());
+        if (runner == null) {
+            SuspendedPart suspended = (SuspendedPart) state.contentOf(row);
+            for (InPart event : events) {
+                suspended = suspended.with((UnreadEvent) event.value());
+            }
+            return suspended;
+        }
+        List<Object> own = new ArrayList<>(events.size());
+        events.forEach(event -> own.add(runners.decoded(event)));
+        return runner.machine.apply(stateOf(state, runner), own);
+    }
+
+    @Override
+    public void onNotice(SharedState state, ReplicaNotice notice) {
+        if (notice instanceof ReplicaNotice.Proposed) {
+            for (Handled each : handled) {
+                each.runner().machine.onNotice(each.decision().state(), new ReplicaNotice.Proposed(each.decision()));
+            }
+            handled.clear();
+        } else if (notice instanceof ReplicaNotice.Rejected rejected) {
+            PartRunner runner = rejected.command() instanceof InPart inPart ? runners.running(inPart.part()) : null;
+            if (runner != null) {
+                runner.machine.onNotice(
+                        stateOf(state, runner),
+                        new ReplicaNotice.Rejected(
+                                InPart.unwrap(rejected.command()), rejected.reason(), rejected.isTemporary()));
+            }
+        } else if (notice instanceof ReplicaNotice.Stopped) {
+            runners.stop();
+        } else {
+            signals.onNotice(state, notice);
+        }
+    }
+
+    /** Covers the parts that run and have no failed entity. Only replicas with the same such parts are compared. */
+    @Override
+    public Optional<Checksum> checksum(SharedState state) {
+        Map<String, Checksum> byPart = new TreeMap<>();
+        runners.forEach(
+                state,
+                (runner, own) ->
+                        runner.machine.checksum(own).ifPresent(checksum -> byPart.put(runner.row.name(), checksum)));
+        return Optional.of(sessions -> {
+            CRC32C states = new CRC32C();
+            CRC32C code = new CRC32C();
+            states.update(sessions);
+            for (Map.Entry<String, Checksum> part : byPart.entrySet()) {
+                StateChecksum own = part.getValue().compute(BytesByPart.NONE);
+                states.update(own.checksum().getBytes(StandardCharsets.UTF_8));
+                code.update((part.getKey() + " " + own.schema()).getBytes(StandardCharsets.UTF_8));
+            }
+            return new StateChecksum(Long.toHexString(states.getValue()), Long.toHexString(code.getValue()));
+        });
+    }
+
+    /** Passes on the running parts that have changed between two states, each with its own state. */
+    public void forEachChanged(@Nullable SharedState earlier, SharedState state, BiConsumer<String, Object> action) {
+        state.forEachChangedSince(earlier == null ? SharedState.EMPTY : earlier, row -> {
+            Object own = state.stateOf(row);
+            if (own != null) {
+                action.accept(row.name(), own);
+            }
+        });
+    }
+
+    /** Returns the state of a running part. */
+    public Object stateOf(SharedState state, String part) {
+        return stateOf(state, Objects.requireNonNull(runners.running(part)));
+    }
+
+    /** Returns the timers of a running part, whose keys and commands are {@link InPart}s. */
+    public Timers<Object> timersOf(String part, Object own) {
+        Timers<Object> plain = Objects.requireNonNull(runners.running(part))
+                .machine
+                .timers(own)
+                .next();
+        Timers<Object> all = Timers.none();
+        for (var each : Inside.byKey(plain).entrySet()) {
+            Object key = new InPart(part, each.getKey());
+            var timer = each.getValue();
+            Object command = new InPart(part, timer.command());
+            all = timer.at().isPresent()
+                    ? all.at(key, timer.at().get(), command)
+                    : all.every(key, timer.interval(), command);
+        }
+        return all;
+    }
+
+    /** The replica runs the timers of each part separately; see {@link #timersOf}. */
+    @Override
+    public TimerSchedule<Object> timers(SharedState state) {
+        return new TimerSchedule<>(Timers.none(), () -> {
+            List<scala.collection.Iterator<Optional<Object>>> all = new ArrayList<>();
+            runners.forEach(
+                    state,
+                    (runner, own) -> all.add(CollectionConverters.asScala(
+                                    runner.machine.timers(own).corrections().get())
+                            .map(next -> next.map(command -> new InPart(runner.row.name(), command)))));
+            return CollectionConverters.asJava(
+                    CollectionConverters.asScala(all.iterator()).flatMap(commands -> commands));
+        });
+    }
+
+    @Override
+    public Failures failures(SharedState state) {
+        List<FailedEntities.Failure> named = new ArrayList<>();
+        AtomicInteger count = new AtomicInteger();
+        runners.forEach(state, (runner, own) -> {
+            FailedEntities failed = runner.machine.failures(own).entities();
+            count.addAndGet(failed.count());
+            failed.named()
+                    .forEach(each -> named.add(new FailedEntities.Failure(
+                            InPart.keyOf(runner.row.name(), each.entityId()), each.event(), each.error())));
+        });
+        return new Failures(
+                new FailedEntities(
+                        count.get(),
+                        named.stream().limit(FailedEntities.MAX_NAMED).toList()),
+                false);
+    }
+
+    @Override
+    public Constraints constraints(SharedState state) {
+        List<Constraints> all = new ArrayList<>();
+        runners.forEach(state, (runner, own) -> {
+            all.add(runner.machine.constraints(own));
+            if (runner.definition.logsStates()
+                    && (host.lacksData(runner.row.name())
+                            || runner.store.versions().hasUnknownData())) {
+                all.add(new Constraints(
+                        List.of(),
+                        UnreadableValues.NONE.plus("The release lacks a stored field of " + runner.row.name()
+                                + ", so it rejects updates. Restore the field, or give up its values with @Removed."),
+                        false));
+            }
+        });
+        return new Constraints(
+                all.stream().flatMap(own -> own.statuses().stream()).toList(),
+                all.stream().map(Constraints::unenforceable).reduce(UnreadableValues.NONE, UnreadableValues::plus),
+                all.stream().anyMatch(Constraints::isChecking)
+                        || state.catalog.names().stream().anyMatch(runners::isStarting));
+    }
+
+    @Override
+    public List<PartStatus> parts(SharedState state) {
+        return runners.statuses(state);
+    }
+
+    @Override
+    public Map<String, @Nullable Object> partStates(SharedState state) {
+        Map<String, @Nullable Object> states = new LinkedHashMap<>();
+        runners.forEach(state, (runner, own) -> states.put(runner.row.name(), own));
+        return states;
+    }
+}

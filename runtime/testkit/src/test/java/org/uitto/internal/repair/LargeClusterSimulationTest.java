@@ -1,6 +1,7 @@
 package org.uitto.internal.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
 import static org.uitto.internal.repair.RepairCluster.n;
@@ -13,15 +14,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.Counter;
 import org.uitto.Readiness;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.SimulatedEntityType;
 import org.uitto.internal.settings.RepairSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
@@ -205,5 +212,53 @@ class LargeClusterSimulationTest {
                         .count());
         cluster.run(6);
         assertEquals(4, cluster.status().orElseThrow().nodes().size());
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void theTypesThatANodeIsNotInShareOneReadOfALayout(int typeCount) {
+        RepairCluster cluster = RepairCluster.of(1, 4, 0);
+        cluster.isEnabled = false;
+        for (NodeId node : cluster.nodes()) {
+            cluster.startProcess(
+                    node,
+                    process -> IntStream.range(0, typeCount)
+                            .mapToObj(type -> EntityTypeKey.create(Counter.Command.class, "Type" + type))
+                            .forEach(key -> new SimulatedEntityType<>(
+                                            process.raft(),
+                                            Entity.of(key, context -> new Counter())
+                                                    .withGroups(2))
+                                    .host(typeCount)));
+        }
+        cluster.run(20);
+
+        Map<String, Integer> counts = idleMessages(cluster, n(4));
+
+        assertEquals(2 * typeCount, cluster.raft(n(4)).groups().size());
+        assertEquals(15, counts.getOrDefault("ReadBatch", 0), 1, counts::toString);
+        assertFalse(counts.containsKey("GetLeader"), counts::toString);
+    }
+
+    @Tag("thorough")
+    @Test
+    void theActorsThatANodeHasLeftTakeTurnsToCheckTheirData() {
+        RepairCluster cluster = RepairCluster.of(1, 4, 24);
+        cluster.isEnabled = false;
+        cluster.nodes().forEach(cluster::start);
+        cluster.run(10);
+        cluster.groups.forEach(group -> cluster.replace(group.value(), n(3), n(4)));
+        cluster.run(120);
+
+        // Each check ends with one query to the leader.
+        List<Object> queries = new ArrayList<>();
+        cluster.world().network().beforeEach((from, message) -> {
+            if (from.equals(n(3)) && message instanceof ReplicaInput.GetLeader) {
+                queries.add(message);
+            }
+        });
+        cluster.run(240);
+
+        assertEquals(24, queries.size());
     }
 }

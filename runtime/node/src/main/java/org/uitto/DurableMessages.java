@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.japi.Pair;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.log.GroupId;
@@ -59,18 +60,19 @@ public final class DurableMessages {
     }
 
     /**
-     * Reads a message as an operator. The group must use protocol version 7. Not for users.
+     * Reads the payload and the text of a message, as an operator. The group must use protocol version 7. Not for users.
      *
      * @hidden
      */
     @InternalApi
-    public CompletionStage<MessageCommand.Content> content(String group, String id, Duration timeout) {
+    public CompletionStage<Pair<byte[], String>> content(String group, String id, Duration timeout) {
         return search.operatorToken(new GroupId(group), timeout)
-                .thenCompose(token -> ask(
+                .thenCompose(token -> this.<MessageCommand.Content>ask(
                         group,
                         replyTo -> new ReadOnlyRequest(
                                 Consistency.lease(), new MessageCommand.GetContent(id, token.orElse(""), replyTo)),
-                        timeout));
+                        timeout))
+                .thenApply(content -> Pair.create(content.payload(), content.text()));
     }
 
     /** Gives a parked message new attempts. Returns 1, or 0 if the inbox has no message with this {@link MessageStatus.Problem#id}. */

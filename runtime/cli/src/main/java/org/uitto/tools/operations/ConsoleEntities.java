@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,6 @@ import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.console.ConsoleServer;
 import org.uitto.tools.console.QueryString;
@@ -127,17 +127,17 @@ final class ConsoleEntities {
                             "text",
                             "Showing the content needs protocol version 7. Update all nodes, then run \"uitto upgrade\".");
         }
-        MessageCommand.Content content =
+        Pair<byte[], String> content =
                 await(Raft.get(system).operations().messages().content(group.value(), request.required("id"), timeout));
         return new JsonLine()
-                .put("text", content.text())
+                .put("text", content.second())
                 .put(
                         "json",
                         SliceOwners.typeOf(group.value())
-                                .filter(type -> content.payload().length > 0)
+                                .filter(type -> content.first().length > 0)
                                 .map(type -> await(
                                         EntityInspection.exportOf(system, EntityTypeKey.create(Object.class, type))
-                                                .value(content.payload()))));
+                                                .value(content.first()))));
     }
 
     JsonLine entity(QueryString request) {

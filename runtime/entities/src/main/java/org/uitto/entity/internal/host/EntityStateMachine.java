@@ -386,7 +386,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         } else if (notice instanceof ReplicaNotice.Elected elected) {
             mailboxes = (Mailboxes<EntityCommand<Command>>) elected.mailboxes();
         } else if (notice instanceof ReplicaNotice.LineageChanged changed && rebuilds != null) {
-            rebuilds.onLineage(changed.lineage());
+            rebuilds.onHistory(changed.historyId());
         } else if (notice instanceof ReplicaNotice.Stopped) {
             onStopped(entities);
             unique.onStateDiscarded();

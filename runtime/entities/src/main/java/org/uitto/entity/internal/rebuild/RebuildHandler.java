@@ -32,7 +32,6 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
-import org.uitto.log.Lineage;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicaSignal;
@@ -68,7 +67,7 @@ public final class RebuildHandler<Command> {
     private final InspectionHandler inspections;
     private final ExportHandler exports;
     private final Map<String, ReplayJob<Command>> jobs = new HashMap<>();
-    int historyId = Lineage.NO_ID;
+    int historyId;
     private long appliedIndex;
     private boolean hasLoggedRunningImport;
 
@@ -96,8 +95,8 @@ public final class RebuildHandler<Command> {
                 || (command instanceof EntityCommand.GetGroups<?> query && !query.settles());
     }
 
-    public void onLineage(Lineage lineage) {
-        historyId = lineage.currentId();
+    public void onHistory(int id) {
+        historyId = id;
     }
 
     public void onSignal(ReplicaSignal signal) {

@@ -23,5 +23,9 @@ public sealed interface ReplicaNotice {
     record Stopped() implements ReplicaNotice {}
 
     /** See {@link LineageAware}. */
-    record LineageChanged(Lineage lineage) implements ReplicaNotice {}
+    record LineageChanged(Lineage lineage) implements ReplicaNotice {
+        public int historyId() {
+            return lineage.currentId();
+        }
+    }
 }

@@ -65,6 +65,7 @@ spec:
       labels: { app: uitto }
     spec:
       terminationGracePeriodSeconds: 30 # A terminating node first transfers leadership.
+      enableServiceLinks: false # The variables of a Service such as uitto-nodes resemble settings.
       securityContext: { fsGroup: 1000 } # The image's non-root user must write to the volume.
       affinity:
         podAntiAffinity: # If two of three nodes share a machine, its failure loses the quorum.

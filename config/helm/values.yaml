@@ -1,6 +1,10 @@
 # Whether to create anything; for a parent chart.
 enabled: true
 
+# The name of the cluster, its pods and its volumes; empty for that of the release. A parent that has this chart twice needs it.
+# Never change it after the installation: the nodes would be replaced by an empty cluster.
+fullnameOverride: ""
+
 # The application's image, and the arguments of its entry point. Required.
 image: ""
 args: []
@@ -76,6 +80,12 @@ envFrom: []
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+enableServiceLinks: false
 imagePullSecrets: []
 serviceAccountName: default
 securityContext: { fsGroup: 1000 }
+
+# The securityContext of the containers. docs/operate/kubernetes.md has the values for a "restricted" namespace.
+containerSecurityContext: {}

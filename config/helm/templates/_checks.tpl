@@ -11,6 +11,17 @@
 {{- end }}
 {{- end }}
 
+{{/* All charts of a release share its object. A name that is chosen here would depend on their order, and could take another's volumes. */}}
+{{- $key := printf "uitto.org/%s" (include "uitto.name" .) }}
+{{- with get .Release $key }}
+{{- fail (printf "The charts %s and %s would share the StatefulSet %s and its volumes. Set another fullnameOverride for the one that you are adding, and leave the name of one that is already installed." . $.Chart.Name (include "uitto.name" $)) }}
+{{- end }}
+{{- $_ := set .Release $key .Chart.Name }}
+
+{{- if hasKey (default dict .Values.podLabels) "app" }}
+{{- fail "podLabels sets app, by which the chart selects its pods. Use another label, such as app.kubernetes.io/name." }}
+{{- end }}
+
 {{- range .Values.env }}
 {{- if has .name (list "POD_NAME" "POD_ZONE" "JDK_JAVA_OPTIONS" "UITTO_DEPLOYMENT_FILE" "UITTO_DEPLOYED" "UITTO_BACKUP_LOCATION" "UITTO_RESTORE_FROM") }}
 {{- fail (printf "env sets %s, which belongs to the chart. Remove it, and use the value jvmOptions, settings or backup instead." .name) }}

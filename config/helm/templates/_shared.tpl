@@ -1,12 +1,18 @@
+{{/* The name of the cluster, its objects and its volumes. It must not depend on an alias, which earlier versions ignored. */}}
+{{- define "uitto.name" -}}
+{{ default .Release.Name .Values.fullnameOverride }}
+{{- end }}
+
 {{/* The DNS domain of the pods. It is valid in every namespace. */}}
 {{- define "uitto.domain" -}}
-{{ .Release.Name }}.{{ .Release.Namespace }}.svc
+{{ include "uitto.name" . }}.{{ .Release.Namespace }}.svc
 {{- end }}
 
 {{/* The configuration of every node. It does not depend on "replicas", so scaling restarts no pod. */}}
 {{- define "uitto.conf" -}}
+{{- $name := include "uitto.name" . -}}
 uitto {
-  cluster = "{{ .Release.Name }}"
+  cluster = "{{ include "uitto.name" . }}"
   system-name = {{ toJson .Values.systemName }}
   node = ${POD_NAME}
   address = ${POD_NAME}".{{ include "uitto.domain" . }}:{{ .Values.port }}"
@@ -14,16 +20,16 @@ uitto {
   members = null
   members {
     {{- range until (int .Values.replicationFactor) }}
-    "{{ $.Release.Name }}-{{ . }}" = "{{ $.Release.Name }}-{{ . }}.{{ include "uitto.domain" $ }}:{{ $.Values.port }}"
+    "{{ $name }}-{{ . }}" = "{{ $name }}-{{ . }}.{{ include "uitto.domain" $ }}:{{ $.Values.port }}"
     {{- end }}
   }
   contact-points = []
   expected-voters = {{ .Values.replicationFactor }}
   auto-balance.enabled = on
   data-directory = "/data"
-  {{- range $name, $value := dict "location" .Values.backup.location "restore-from" .Values.backup.restoreFrom "restore-at" .Values.backup.restoreAt }}
+  {{- range $key, $value := dict "location" .Values.backup.location "restore-from" .Values.backup.restoreFrom "restore-at" .Values.backup.restoreAt }}
   {{- if $value }}
-  backup.{{ $name }} = {{ toJson $value }}
+  backup.{{ $key }} = {{ toJson $value }}
   {{- end }}
   {{- end }}
 }
@@ -99,8 +105,12 @@ nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
 imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
 securityContext: {{ toJson .Values.securityContext }}
+enableServiceLinks: {{ default false .Values.enableServiceLinks }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ toJson . }}
+{{- end }}
 volumes:
-  - { name: settings, configMap: { name: {{ .Release.Name }}{{ if .isJob }}-retire{{ end }} } }
+  - { name: settings, configMap: { name: {{ include "uitto.name" . }}{{ if .isJob }}-retire{{ end }} } }
   {{- with .Values.tlsSecret }}
   - { name: tls, secret: { secretName: {{ toJson . }}{{ if $.isJob }}, optional: true{{ end }} } }
   {{- end }}

@@ -1,17 +1,18 @@
 {{- if ne (toString .Values.enabled) "false" }}
+{{- $name := include "uitto.name" . }}
 {{- include "uitto.checks" . }}
-{{- $labels := dict "app" .Release.Name | toJson }}
+{{- $labels := dict "app" $name | toJson }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
 data:
   {{- include "uitto.files" . | nindent 2 }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -22,17 +23,17 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   annotations: { uitto.org/replicas: "{{ .Values.replicas }}" }
 spec:
-  serviceName: {{ .Release.Name }}
+  serviceName: {{ $name }}
   replicas: {{ .Values.replicas }}
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{ $labels }}
   template:
     metadata:
-      labels: {{ $labels }}
+      labels: {{ merge (dict "app" $name) (default dict .Values.podLabels) | toJson }}
       annotations: {{ merge (dict "uitto.org/settings" (include "uitto.conf" . | sha256sum)) (default dict .Values.podAnnotations) | toJson }}
     spec:
       {{- include "uitto.pod" . | nindent 6 }}
@@ -56,6 +57,9 @@ spec:
         - name: uitto
           image: {{ required "Set image to the image of your application." .Values.image | toJson }}
           args: {{ toJson .Values.args }}
+          {{- with .Values.containerSecurityContext }}
+          securityContext: {{ toJson . }}
+          {{- end }}
           {{- include "uitto.env" . | nindent 10 }}
             - { name: UITTO_DEPLOYMENT_FILE, value: /etc/uitto/deployment.conf }
             - name: POD_ZONE
@@ -101,7 +105,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
 spec:
   maxUnavailable: 1
   selector:

@@ -4,7 +4,8 @@ is known to remove no node skips it. A rollback reuses the hooks as they were re
 so the Job also compares the number of nodes with the deployed one. It has its own settings, because the deployed ones may be invalid.
 */}}
 {{- if ne (toString .Values.enabled) "false" }}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $name := include "uitto.name" . }}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- $before := max (dig "spec" "replicas" 0 $running) (dig "metadata" "annotations" "uitto.org/replicas" 0 $running) }}
 {{- $isEdited := gt $before (int64 (dig "metadata" "annotations" "uitto.org/replicas" 0 $running)) }}
 {{- $hooks := ternary "pre-rollback,pre-upgrade" "pre-rollback" (or (not $running) (gt $before (int64 .Values.replicas))) }}
@@ -12,7 +13,7 @@ so the Job also compares the number of nodes with the deployed one. It has its o
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-retire
+  name: {{ $name }}-retire
   annotations:
     helm.sh/hook: {{ $hooks }}
     helm.sh/hook-weight: "-1"
@@ -23,24 +24,31 @@ data:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-retire
+  name: {{ $name }}-retire
   annotations:
     helm.sh/hook: {{ $hooks }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 1
   template:
+    {{- with .Values.podLabels }}
+    metadata:
+      labels: {{ toJson . }}
+    {{- end }}
     spec:
       {{- include "uitto.pod" $job | nindent 6 }}
-        - { name: deployed, configMap: { name: {{ .Release.Name }}, optional: true } }
+        - { name: deployed, configMap: { name: {{ $name }}, optional: true } }
       serviceAccountName: {{ default .Values.serviceAccountName .Values.cli.serviceAccountName | toJson }}
       restartPolicy: Never
       containers:
         - name: retire
           image: {{ default .Values.image .Values.cli.image | toJson }}
           command: {{ toJson .Values.cli.command }}
+          {{- with .Values.containerSecurityContext }}
+          securityContext: {{ toJson . }}
+          {{- end }}
           # The default timeout is too short for a TLS handshake with a tenth of a core.
-          args: [nodes, retire, --from, {{ .Release.Name }}-{{ .Values.replicas }}, --timeout, "20", --config, /etc/uitto/node.conf]
+          args: [nodes, retire, --from, {{ $name }}-{{ .Values.replicas }}, --timeout, "20", --config, /etc/uitto/node.conf]
           {{- include "uitto.env" $job | nindent 10 }}
             {{- if not $isEdited }}
             - { name: UITTO_DEPLOYED, value: /etc/deployed }
@@ -50,7 +58,7 @@ spec:
             - { name: deployed, mountPath: /etc/deployed }
             {{- include "uitto.mounts" . | nindent 12 }}
 {{- if .Values.guardScaling }}
-{{- $policy := printf "%s.%s.scale.uitto.org" .Release.Name .Release.Namespace }}
+{{- $policy := printf "%s.%s.scale.uitto.org" $name .Release.Namespace }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -65,7 +73,7 @@ spec:
         apiVersions: [v1]
         operations: [UPDATE]
         resources: [statefulsets/scale]
-        resourceNames: [{{ .Release.Name }}]
+        resourceNames: [{{ $name }}]
   validations:
     - expression: "!has(object.spec) || !has(object.spec.replicas) || object.spec.replicas in [0, {{ .Values.replicas }}]"
       message: Stopping nodes that are not retired can lose the quorum. Use "helm upgrade --set replicas=N" instead.

@@ -28,6 +28,9 @@ final class SpringSettings {
 
     private static final Pattern WORD = Pattern.compile("\\[[^]]*]+|[^.\\[]+");
 
+    private static final Pattern SERVICE_LINK =
+            Pattern.compile("\\w+_(SERVICE_(HOST|PORT(_\\w+)?)|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
+
     /** Pekko's own hooks would stop the node while the web server still completes its requests. */
     private static final String STARTER_DEFAULTS =
             "pekko { jvm-shutdown-hooks = off, coordinated-shutdown.run-by-jvm-shutdown-hook = off }";
@@ -86,10 +89,20 @@ final class SpringSettings {
                 ? List.of(name.toLowerCase(Locale.ROOT).split("[_.]+", 0))
                 : WORD.matcher(name).results().map(MatchResult::group).toList();
         boolean isOfTheStarter = String.join(".", words).equalsIgnoreCase(EnabledCondition.PROPERTY);
-        if (!isOfTheStarter && words.size() > 1 && ROOTS.contains(words.get(0).toLowerCase(Locale.ROOT))) {
+        if (!isOfTheStarter
+                && !(isVariable && isServiceLink(source, name))
+                && words.size() > 1
+                && ROOTS.contains(words.get(0).toLowerCase(Locale.ROOT))) {
             Object origin = isVariable ? "the environment variable " + name : OriginLookup.getOrigin(source, name);
             Object value = Objects.requireNonNullElse(source.getProperty(name), "");
             tree.put(words, new Property(source, isVariable, value, Objects.toString(origin, source.getName())));
         }
+    }
+
+    /** Returns whether Kubernetes has set this variable for a Service, whose name may resemble a setting. */
+    private static boolean isServiceLink(PropertySource<?> source, String name) {
+        return SERVICE_LINK.matcher(name).matches()
+                || (name.endsWith("_PORT")
+                        && String.valueOf(source.getProperty(name)).matches("(tcp|udp|sctp)://.*"));
     }
 }

@@ -199,6 +199,31 @@ class SpringSettingsTest {
         assertRefused("Did you mean uitto.node?", new MapPropertySource("systemProperties", Map.of("uitto.noed", "a")));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "UITTO_NODES",
+        "UITTO_NODE",
+        "UITTO_BACKUPS",
+        "UITTO_BACKUP_S3",
+        "UITTO_MEMBERS",
+        "PEKKO_REMOTE_ARTERY_BIND"
+    })
+    void ignoresTheVariablesOfAKubernetesService(String service) {
+        Config config = read(variables(Stream.of(
+                        "SERVICE_HOST=foreign",
+                        "SERVICE_PORT=foreign",
+                        "SERVICE_PORT_WEB_UI=foreign",
+                        "PORT=tcp://foreign:9000",
+                        "PORT_9000_TCP=tcp://foreign:9000",
+                        "PORT_9000_TCP_PROTO=foreign",
+                        "PORT_9000_TCP_PORT=foreign",
+                        "PORT_53_UDP_ADDR=foreign")
+                .map(variable -> service + "_" + variable)
+                .toArray(String[]::new)));
+
+        assertFalse(config.root().render().contains("foreign"));
+    }
+
     @Test
     void ignoresTheVariablesOfOtherPrograms() {
         Config config = read(variables(Stream.of(

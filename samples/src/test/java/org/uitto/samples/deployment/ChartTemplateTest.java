@@ -2,6 +2,7 @@ package org.uitto.samples.deployment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -35,10 +36,12 @@ class ChartTemplateTest {
     @TempDir
     private Path folder = Path.of("");
 
+    private String chart = "../config/helm";
+
     private Process helm(String values) throws Exception {
         assumeTrue(DebianEtcd.has("helm"), "Needs helm on the PATH");
         Path file = Files.writeString(folder.resolve("values.yaml"), values);
-        return new ProcessBuilder("helm", "template", "shop", "../config/helm", "-f", file.toString()).start();
+        return new ProcessBuilder("helm", "template", "shop", chart, "-f", file.toString()).start();
     }
 
     /** Returns the objects by kind and name. */
@@ -68,6 +71,8 @@ class ChartTemplateTest {
             image: x, backup: { claim: c, location: /backups/../data } | backup.location
             image: x, backup: { claim: c, restoreFrom: /backups2 }     | backup.restoreFrom
             image: x, env: [{ name: POD_NAME, value: a }]              | env sets POD_NAME
+            image: x, podLabels: { app: other }                        | podLabels sets app
+            image: x, fullnameOverride: My_Shop                        | fullnameOverride
             """)
     void refusesValuesThatCannotWork(String values, String expected) throws Exception {
         Process helm = helm("{ " + values + " }");
@@ -98,6 +103,62 @@ class ChartTemplateTest {
         }
         assertEquals("shop", all.at(NODE + "/metadata/annotations/team").asText());
         assertTrue(all.at("/ConfigMap shop/data/deployment.conf").asText().contains("backup.location = \"/backups\""));
+    }
+
+    @Test
+    void bothPodsMeetTheRestrictedStandardAndGetTheirLabelsAndPriority() throws Exception {
+        JsonNode all = render(Block.with("docs/operate/kubernetes.md", "runAsNonRoot")
+                        .text() + "\nimage: x\npodLabels: { team: shop }\npriorityClassName: high\n");
+
+        for (String pod : List.of(NODE, JOB)) {
+            assertEquals("shop", all.at(pod + "/metadata/labels/team").asText());
+            JsonNode spec = all.at(pod + "/spec");
+            assertEquals("high", spec.at("/priorityClassName").asText());
+            assertEquals("false", spec.at("/enableServiceLinks").asText());
+            assertEquals("true", spec.at("/securityContext/runAsNonRoot").asText());
+            assertEquals(
+                    "RuntimeDefault",
+                    spec.at("/securityContext/seccompProfile/type").asText());
+            assertEquals(
+                    "{\"allowPrivilegeEscalation\":false,\"capabilities\":{\"drop\":[\"ALL\"]}}",
+                    spec.at("/containers/0/securityContext").toString());
+        }
+        assertEquals(
+                "{\"app\":\"shop\"}",
+                all.at("/StatefulSet shop/spec/selector/matchLabels").toString());
+        assertTrue(all.at(JOB + "/metadata/labels/app").isMissingNode());
+    }
+
+    @Test
+    void anOverriddenNameReplacesThatOfTheReleaseEverywhere() throws Exception {
+        String all = render("{ image: x, fullnameOverride: orders }").toString();
+
+        assertFalse(all.contains("shop"), all);
+        assertTrue(all.contains("StatefulSet orders"), all);
+    }
+
+    @Test
+    void aSecondChartOfAParentNeedsANameAndLeavesTheFirstAsItIs() throws Exception {
+        Path parent = Files.createDirectories(folder.resolve("parent/charts")).getParent();
+        Files.createSymbolicLink(parent.resolve("charts/uitto"), Path.of(chart).toAbsolutePath());
+        Files.writeString(parent.resolve("Chart.yaml"), """
+                apiVersion: v2
+                name: parent
+                version: 1.0.0
+                dependencies: [{ name: uitto, version: "*", alias: orders }, { name: uitto, version: "*", alias: shipping }]
+                """);
+        chart = parent.toString();
+
+        JsonNode one = render("{ orders: { image: a }, shipping: { enabled: false } }");
+        JsonNode two = render("{ orders: { image: a }, shipping: { image: b, fullnameOverride: shipping } }");
+        Process unnamed = helm("{ orders: { image: a }, shipping: { image: b } }");
+
+        assertEquals("a", one.at(NODE + "/spec/containers/0/image").asText());
+        one.fieldNames().forEachRemaining(name -> assertEquals(one.get(name), two.get(name)));
+        assertEquals(2 * one.size(), two.size());
+        String error = new String(unnamed.getErrorStream().readAllBytes(), UTF_8);
+        assertTrue(error.contains("would share the StatefulSet shop"), error);
+        assertNotEquals(0, unnamed.waitFor());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -114,7 +115,46 @@ class ErasurePageTest {
             assertTrue(eraseAnna(node.system()).toCompletableFuture().join().isComplete());
             assertFalse(isInAnyFile("Hidden"));
             assertRuns(node, 1, "Did you mean", "erase", "Costumer", "ben");
+            assertReportsWhatItFinds(node);
         }
+    }
+
+    private void assertReportsWhatItFinds(NodeInThisProcess node) {
+        move(node, "j\u00f6rg", "4 Low Street");
+        assertRuns(
+                node,
+                2,
+                "Argument 3 has a character that this locale",
+                "erase",
+                "Customer",
+                "j\ufffd\ufffdrg",
+                "--yes");
+        EntityErasure.of(node.system())
+                .erase(Customer.KEY, "j\u00f6rg\r", Duration.ofSeconds(30))
+                .toCompletableFuture()
+                .join();
+        for (String id : List.of("j\u00f6rg\r", "\ufeffj\u00f6rg", "j\u00f6rg ", "j\u00f6rg\u00a0\r")) {
+            assertRuns(node, 2, "a list with CRLF", "erase", "Customer", id, "--yes");
+        }
+        assertRuns(
+                node,
+                1,
+                "\"result\":\"not-found\",\"found\":\"nothing\"",
+                "erase",
+                "Customer",
+                "Jorg",
+                "--yes",
+                "--json");
+        assertRuns(node, 0, "Found the entity's state.", "erase", "Customer", "j\u00f6rg", "--yes");
+        assertRuns(node, 0, "but an earlier erasure.", "erase", "Customer", "j\u00f6rg", "--yes");
+
+        move(node, " spaced", "5 Old Street");
+        ClusterSharding.get(node.system())
+                .entityRefFor(Customer.KEY, " spaced")
+                .delete(Duration.ofSeconds(30))
+                .toCompletableFuture()
+                .join();
+        assertRuns(node, 0, "but events from before its deletion.", "erase", "Customer", " spaced", "--yes");
     }
 
     static void move(NodeInThisProcess node, String id, String street) {

@@ -1,8 +1,11 @@
 package org.uitto.tools.cli;
 
 import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.replicated.ReplicationException;
@@ -47,6 +50,9 @@ public abstract class RootCommand {
     /** The commands that take an id or a key, where {@code @anna} names no file of arguments. */
     private static final Set<String> WITH_IDS = Set.of("query", "entity", "rebuild", "erase");
 
+    /** The JVM puts this in place of an argument's bytes that are invalid in the locale. */
+    private static final int UNDECODABLE = 0xfffd;
+
     /** Called by subclasses. */
     protected RootCommand() {}
 
@@ -74,7 +80,7 @@ public abstract class RootCommand {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setColorScheme(colours(Colours.inOutput()))
                 .setExecutionStrategy(RootCommand::execute)
-                .setParameterExceptionHandler((refusal, arguments) -> explain(refusal))
+                .setParameterExceptionHandler((refusal, arguments) -> explain(refusal, arguments))
                 .setExecutionExceptionHandler((failure, command, parsed) -> explain(failure, command));
     }
 
@@ -84,18 +90,34 @@ public abstract class RootCommand {
 
     private static int execute(ParseResult parsed) {
         CommandLine command = parsed.commandSpec().commandLine();
+        Optional<String> undecodable = undecodable(parsed.expandedArgs());
+        if (undecodable.isPresent()) {
+            command.getErr().println(undecodable.get());
+            return ExitCode.USAGE;
+        }
         command.setOut(LinePrinter.to(command.getOut()));
         command.setErr(LinePrinter.to(command.getErr()));
         int exitCode = new RunLast().execute(parsed);
         return exitCode == ExitCode.OK && command.getOut().checkError() ? ExitCode.FAILED : exitCode;
     }
 
+    /** Names the argument by its position, because it may be a secret. */
+    private static Optional<String> undecodable(List<String> arguments) {
+        return IntStream.range(0, arguments.size())
+                .filter(at -> arguments.get(at).indexOf(UNDECODABLE) >= 0)
+                .mapToObj(
+                        at -> "Argument " + (at + 1)
+                                + " has a character that this locale cannot decode, so nothing was done. Set LC_ALL=C.UTF-8, and pass the argument as UTF-8.")
+                .findFirst();
+    }
+
     /** Prints a usage error as picocli does, but keeps the echoed arguments on one line. */
-    private static int explain(ParameterException refusal) {
+    private static int explain(ParameterException refusal, String[] arguments) {
         CommandLine command = refusal.getCommandLine();
         PrintWriter err = command.getErr();
         Help.ColorScheme colours = colours(Colours.inErrors());
-        err.print(colours.errorText(LineEscaper.of(String.valueOf(refusal.getMessage()))));
+        err.print(colours.errorText(
+                LineEscaper.of(undecodable(List.of(arguments)).orElse(String.valueOf(refusal.getMessage())))));
         err.println();
         if (!UnmatchedArgumentException.printSuggestions(refusal, err)) {
             command.usage(err, colours);

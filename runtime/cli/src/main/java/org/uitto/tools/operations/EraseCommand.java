@@ -15,6 +15,7 @@ import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.operations.ErasureTarget.Found;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "erase",
         description =
-                "Erases the state and the events of an entity from the disks of all members. This cannot be undone. Without --yes it only reports whether the entity was erased, and which members still have its data.")
+                "Erases the state and the events of an entity from the disks of all members. This cannot be undone. It reports what it has found, and exits with 1 if that is nothing. Without --yes it only reports whether the entity was erased, and which members still have its data.")
 public final class EraseCommand extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "TYPE", description = "The name of the entity type.")
     private String type = "";
@@ -42,6 +43,7 @@ public final class EraseCommand extends ClusterCommand {
                     "How long to wait for all members after the erasure, and then for a restore point. Default: ${DEFAULT-VALUE} s.")
     private double waitSeconds = 60;
 
+    private Optional<Found> found = Optional.empty();
     private Optional<BackupStatus> backups = Optional.empty();
     private Optional<Instant> expiry = Optional.empty();
 
@@ -58,7 +60,29 @@ public final class EraseCommand extends ClusterCommand {
     private int run(ActorSystem<?> system, EntityTypeKey<?> key, Duration wait) {
         EntityErasure erasure = EntityErasure.of(system);
         Duration timeout = cluster.timeout().multipliedBy(4); // Each call takes several requests.
+        try {
+            if (yes || ErasureTarget.hasInvisiblePart(id)) {
+                ErasureTarget target = new ErasureTarget(system, key, id, timeout);
+                found = Optional.of(target.find());
+                if (target.isMistyped(found.get())) {
+                    return fail(
+                            "refused",
+                            type + " has no entity \"" + ErasureTarget.escaped(id)
+                                    + "\", so nothing was erased. The id has"
+                                    + " an invisible character or an outer space, as from a list with CRLF or a byte order mark. Remove that.",
+                            ExitCode.USAGE);
+                }
+            }
+        } catch (CompletionException e) {
+            return fail(
+                    "refused",
+                    "Nothing was erased. " + reasonOf(e),
+                    e.getCause() instanceof TimeoutException || e.getCause() instanceof ReplicationException
+                            ? ExitCode.NO_LEADER
+                            : ExitCode.FAILED);
+        }
         if (yes) {
+            printText(found.orElseThrow().text);
             try {
                 erasure.erase(key, id, timeout).toCompletableFuture().join();
             } catch (CompletionException e) {
@@ -106,7 +130,13 @@ public final class EraseCommand extends ClusterCommand {
 
     private int report(ErasureStatus status) {
         String entity = type + " \"" + id + "\"";
-        if (status.isComplete()) {
+        if (found.filter(Found::isNothing).isPresent()) {
+            String reason =
+                    "No " + entity + " was found, so check the id. If it is right and the entity was deleted earlier,"
+                            + " its remains are being erased: run this command without --yes to confirm that.";
+            printJson("not-found", status, reason);
+            printError(reason);
+        } else if (status.isComplete()) {
             printJson("done", status, pending);
             printText(entity + " is erased from the disks of all members. Backups may still contain it.");
             expiry.ifPresent(
@@ -144,6 +174,7 @@ public final class EraseCommand extends ClusterCommand {
                 .put("type", type)
                 .put("id", id)
                 .put("result", result)
+                .put("found", found.map(StatusTable::kebabCase))
                 .put(
                         "outstanding",
                         status.outstanding().stream()

@@ -40,9 +40,6 @@ final class KeyParser {
         }
     }
 
-    /** The JVM puts this in place of an argument's bytes that are invalid in the locale. */
-    private static final int UNDECODABLE = 0xfffd;
-
     private static final int SAMPLED_ROWS = 100;
     private static final String TIME_OF_DAY = "\\d\\d?:\\d\\d.*";
 
@@ -82,11 +79,6 @@ final class KeyParser {
     Object[] parse(@Nullable Object[] prefix, List<String> texts) {
         List<@Nullable Object> parts = new ArrayList<>(Arrays.asList(prefix));
         for (String text : texts) {
-            if (text.indexOf(UNDECODABLE) >= 0) {
-                throw new IllegalArgumentException(
-                        "Part " + (parts.size() + 1)
-                                + " has a character that this locale cannot decode. Set LC_ALL=C.UTF-8, or write the part as a JSON string with escapes.");
-            }
             requireLongerKeys(parts, text);
             boolean isQuoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
             Object part = text.equals("null") ? null : parsePart(parts, isQuoted ? unquote(text) : text, isQuoted);

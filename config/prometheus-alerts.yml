@@ -139,6 +139,13 @@ groups:
         annotations:
           summary: The newest restore point is {{ $value | humanizeDuration }} old.
 
+      - alert: UittoBackupLocation
+        expr: uitto_backup_location_problems > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: Node {{ $labels.node }} does not see the cluster's backups in its location.
+
       - alert: UittoBackupPartial
         expr: max by (cluster) (uitto_backup_omitted_groups) > 0
         for: 10m

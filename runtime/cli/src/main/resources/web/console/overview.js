@@ -54,7 +54,7 @@ function tiles({nodes, groups, views, backup, findings, failed_count: failedCoun
     share('Groups with a leader', groups, group => group.leader),
     tile('Failed entities', number(failedCount), failedCount > 0),
     share('Views ready', views, isReady),
-    tile('Continuous backup', backupAge ?? (nodes.every(node => node.up) ? 'Off' : 'Unknown'), findings.some(({kind}) => kind === 'backup')));
+    tile('Continuous backup', backupAge ?? (nodes.every(node => node.up) ? 'Off' : 'Unknown'), findings.some(({kind}) => kind.startsWith('backup'))));
 }
 
 /** Returns the lines of a finding, and how many there are in total. An entity or a view gets one line, not one for each replica. */

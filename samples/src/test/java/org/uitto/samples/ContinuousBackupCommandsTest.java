@@ -3,6 +3,7 @@ package org.uitto.samples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -166,6 +167,13 @@ class ContinuousBackupCommandsTest {
                     point.toString(),
                     "--config",
                     client);
+            String endpoint = "http://127.0.0.1:" + proxy.port();
+            assertPrints(0, "Using the S3 endpoint " + endpoint, "restore", LOCATION, "--preview", "--config", client);
+            String other = write(
+                    "other.conf",
+                    s3 + "uitto.backup.s3.endpoint = invalid, uitto.contact-points = [\"127.0.0.1:" + proxy.port()
+                            + "\"]");
+            assertPrints(0, endpoint, "restore", LOCATION, "--preview", "--endpoint", endpoint, "--config", other);
             assertPrints(0, "\"result\":\"intact\"", "restore", LOCATION, "--verify", "--json", "--config", client);
             assertPrints(
                     2,
@@ -192,6 +200,40 @@ class ContinuousBackupCommandsTest {
             assertEquals(5, deposit(start(ActorSystems.load(Path.of(earlier))), 0));
             assertEquals(0, deposit(start(ActorSystems.load(Path.of(latest))), 0));
         }
+    }
+
+    /** The key is invalid, so that no client could be built if the command tried. */
+    @Test
+    void withoutSettingsARestoreAsksNoServer() {
+        assumeTrue(System.getenv().keySet().stream().noneMatch(name -> name.matches(".*ENDPOINT(_URL.*)?")));
+        System.setProperty("uitto.backup.s3.access-key-id", "without a secret");
+        ConfigFactory.invalidateCaches();
+        try {
+            assertPrints(3, "The S3 endpoint is unknown, so no server was asked", "restore", LOCATION, "--verify");
+        } finally {
+            System.clearProperty("uitto.backup.s3.access-key-id");
+            ConfigFactory.invalidateCaches();
+        }
+    }
+
+    @Test
+    void anEmptiedLocationIsAProblemInStatusAndInTheMetrics() throws IOException {
+        Path location = folder.resolve("backups");
+        String file = node("a", "uitto.backup { location = \"" + location + "\", interval = 300 ms }");
+        ActorSystem<Void> node = start(ActorSystems.load(Path.of(file)));
+        MeterRegistry meters = new SimpleMeterRegistry();
+        UittoMetrics.bind(node, meters);
+        deposit(node, 5);
+        awaitPoint(node);
+        awaitPoint(node);
+        assertPrints(0, "Backups to " + location, "status", "--config", file);
+
+        Files.move(location, folder.resolve("away"));
+
+        Waiting.waitAtMost(TIMEOUT)
+                .until(() -> meters.get("uitto.backup.location").gauge().value() > 0);
+        assertPrints(1, "On node a: Wrong backup location: " + location + " lacks", "status", "--config", file);
+        assertPrints(1, "Wrong backup location", "status", "--json", "--config", file);
     }
 
     @Test

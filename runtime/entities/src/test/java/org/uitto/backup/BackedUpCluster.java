@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -24,6 +26,7 @@ final class BackedUpCluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final LoopbackCluster nodes;
+    final Map<String, String> ownSettings = new HashMap<>();
     private final Path data;
 
     BackedUpCluster(Path folder, String settings, String... names) throws IOException {
@@ -53,11 +56,14 @@ final class BackedUpCluster implements AutoCloseable {
     }
 
     ActorSystem<Void> create(String node) {
-        return nodes.startNode(node, """
+        return nodes.startNode(
+                node,
+                ownSettings.getOrDefault(node, "")
+                        + """
                 uitto.journal.directory = "%s"
                 uitto.snapshot-store.directory = "%s"
                 """.formatted(
-                        dataOf(node).resolve("journal"), dataOf(node).resolve("snapshots")));
+                                dataOf(node).resolve("journal"), dataOf(node).resolve("snapshots")));
     }
 
     void start(String node, String... counters) {

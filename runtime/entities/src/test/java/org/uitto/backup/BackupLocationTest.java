@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.backup.internal.BackupSettings;
 
 /** Reads copies of the restore points that one node has made, some of them damaged. */
 class BackupLocationTest {
@@ -166,7 +167,21 @@ class BackupLocationTest {
                 "https://hidden.example/bucket",
                 "s3:/hidden",
                 "s3://",
-                "~/hidden"
+                "~/hidden",
+                "hidden.example:/export/backups",
+                "hidden-1:backups",
+                "root@hidden:/backups",
+                "[fd00::1]:/hidden",
+                "//hidden/share",
+                "hidden.example/export",
+                "10.0.0.1/hidden",
+                "s3//hidden",
+                "s3://one/a,s3://hidden/b",
+                "/backups/s3://hidden",
+                "off",
+                " False ",
+                "NONE",
+                "0"
             })
     void refusesAnInvalidLocationWithoutRepeatingIt(String location) {
         String message = String.valueOf(
@@ -175,5 +190,13 @@ class BackupLocationTest {
 
         assertTrue(message.contains("s3://BUCKET/PREFIX"), message);
         assertFalse(message.contains("hidden"), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"backups", "backups/shop", "./off", "../backups", "backups.d", "office", "shop/12:00", "/mnt/off"
+            })
+    void acceptsOtherFoldersAndNamesTheirAbsolutePath(String location) {
+        assertEquals(Path.of(location).toAbsolutePath().normalize().toString(), BackupSettings.normalize(location));
     }
 }

@@ -198,6 +198,14 @@ class ContinuousBackupTest {
                 "restore-from = \"FOLDER\", restore-at = \"2026-12-29 14:05\" | Write 2026-12-29T14:05:00Z",
                 "restore-at = \"5m ago\" | it needs uitto.backup.restore-from",
                 "location = \"FOLDER\", retention = 10 ms | at least uitto.backup.interval",
+                "location = \"FOLDER\", retention = 1m | For months, write \"31 d\", and otherwise \"1 minutes\"",
+                "location = \"FOLDER\", retention = \"12 m\" | m means minutes",
+                "location = \"FOLDER\", retention = 604800 | without a unit it means milliseconds",
+                "location = \"FOLDER\", retention = \"31536000\" | without a unit it means milliseconds",
+                "location = off | For no backups, leave it empty",
+                "location = \"nas.example:/export/backups\" | Mount a share first",
+                "restore-from = \"10.0.0.1:/export\" | Mount a share first",
+                "work-directory = \"nas:/export\" | it looks like a server",
                 "location = \"s3://bucket/x\" | org.uitto:uitto-s3"
             })
     void refusesWrongSettings(String settings, String expected) throws IOException {

@@ -15,12 +15,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.backup.LocationCheck.Point;
 import org.uitto.backup.internal.BackupHost;
 import org.uitto.backup.internal.BackupHost.Lease;
 import org.uitto.backup.internal.BackupSettings;
@@ -34,6 +36,7 @@ import org.uitto.platform.Platform;
 /** Makes continuous backups while this node holds their lease. It has threads of its own, so a slow location delays nothing else. */
 final class BackupAgent {
     private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration LOAD_POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(15);
 
     /** Limits the wait for the thread, because a request to a bucket may ignore the interrupt. */
@@ -60,6 +63,7 @@ final class BackupAgent {
     private final RestorePointWriter writer;
     private final PointUploader uploader;
     private final PointRequests requests;
+    private final LocationCheck location;
     private final ObjectStore store;
     private final ProgressWatch progress;
     private final Duration stallLimit;
@@ -93,7 +97,8 @@ final class BackupAgent {
         this.progress = new ProgressWatch(platform);
         this.uploader = new PointUploader(setup, uploads);
         this.requests = new PointRequests(platform);
-        this.writer = new RestorePointWriter(setup, progress, uploader, requests, this::onStored);
+        this.location = new LocationCheck(setup);
+        this.writer = new RestorePointWriter(setup, progress, uploader, requests, location, this::onStored);
         this.stallLimit = Collections.max(List.of(
                 MIN_STALL,
                 Collections.min(List.of(MAX_STALL, settings.interval().multipliedBy(5)))));
@@ -182,22 +187,27 @@ final class BackupAgent {
     }
 
     Report report() {
-        return report(error, learned.map(Report::omitted).orElse(writer.omitted()));
+        String problems = Stream.concat(location.findings().stream(), Stream.of(error))
+                .filter(line -> !line.isEmpty())
+                .distinct()
+                .collect(Collectors.joining("\n"));
+        return report(problems, learned.map(Report::omitted).orElse(writer.omitted()));
     }
 
     private Report report(String problem, List<String> omitted) {
         Optional<RestorePoint> own = writer.newest();
         Optional<Report> other = learned;
-        long pointMillis = other.map(Report::pointMillis)
-                .orElse(own.map(RestorePoint::time).orElse(startedAt).toEpochMilli());
+        Optional<Point> point = other.map(Point::of)
+                .or(() -> own.map(made -> new Point(settings.location(), made.sequence(), made.time())))
+                .or(location::newest);
+        long pointMillis = point.map(Point::time).orElse(startedAt).toEpochMilli();
         Instant now = host.now();
         return new Report(
                 host.node(),
                 holdsLease(),
                 settings.location(),
                 settings.interval().toMillis(),
-                other.map(Report::sequence)
-                        .orElse(own.map(RestorePoint::sequence).orElse(0L)),
+                point.map(Point::sequence).orElse(0L),
                 pointMillis,
                 Math.max(0, now.toEpochMilli() - pointMillis),
                 settings.expiryOf(writer.fullTime().filter(any -> holdsLease()).orElse(now))
@@ -242,16 +252,20 @@ final class BackupAgent {
             lease = host.openLease();
             return pollNanos;
         }
+        if (!location.load()) {
+            return Math.min(pollNanos, LOAD_POLL_INTERVAL.toNanos());
+        }
+        learn();
         boolean isUploading = !writer.awaitUpload(Duration.ZERO);
         Optional<GroupIdentity> identity = host.identity();
         if (identity.isEmpty() || !holdsLease()) {
             writer.onLeaseLost();
             requests.onFailure(report(NO_LEASE, List.of()));
-            learn();
+            location.run();
             if (holdsLease()) {
                 lease.get().release();
                 return 2 * pollNanos;
-            } else if (isUploading || isStalled()) {
+            } else if (isUploading || isStalled() || location.missesNewest()) {
                 return pollNanos;
             }
             // Also without an identity, because a single node adopts it only with the next entry.
@@ -265,6 +279,9 @@ final class BackupAgent {
         long remainingNanos = dueNanos - platform.nanoTime();
         if (remainingNanos > 0 && !writer.followsLogs()) {
             return Math.min(remainingNanos, pollNanos);
+        }
+        if (location.newest().isEmpty()) { // Only the other nodes can tell a new node whether the location is new too.
+            location.onReports(platform.join(reports.get()));
         }
         dueNanos = writer.write(identity.get(), dueNanos, this::holdsLease, nanos -> copyNanos = nanos)
                 + settings.interval().toNanos();
@@ -294,22 +311,24 @@ final class BackupAgent {
             return;
         }
         learnAtNanos = platform.nanoTime() + settings.interval().toNanos() / 4;
-        reports.get()
-                .thenAccept(all -> BackupStatus.newestOf(all.stream()
-                                .filter(report -> report.location().equals(settings.location()))
-                                .toList())
-                        .filter(newest -> !holdsLease() && newest.sequence() != report().sequence())
-                        .ifPresent(newest -> {
-                            learned = Optional.of(newest);
-                            error = "";
-                        }));
+        reports.get().thenAccept(all -> {
+            location.onReports(all);
+            BackupStatus.newestOf(all.stream()
+                            .filter(report -> report.location().equals(settings.location()))
+                            .toList())
+                    .filter(newest -> !holdsLease() && newest.sequence() != report().sequence())
+                    .ifPresent(newest -> {
+                        learned = Optional.of(newest);
+                        error = "";
+                    });
+        });
     }
 
     private long onFailure(Throwable failure) {
         if (isStopped) {
             return 0;
         }
-        if (!uploader.isStalled(stallLimit)) {
+        if (!uploader.isStalled(stallLimit) && !location.missesNewest()) {
             report(describe(failure));
         }
         requests.onFailure(report(describe(failure), List.of()));
@@ -320,7 +339,7 @@ final class BackupAgent {
                 Math.max(Math.min(settings.interval().toNanos(), MAX_RETRY_DELAY.toNanos()), IDLE_FACTOR * copyNanos);
         copyNanos = 0;
         dueNanos = platform.nanoTime();
-        if (++failureCount > MAX_FAILURES) {
+        if (++failureCount > MAX_FAILURES || location.missesNewest()) {
             failureCount = 0;
             lease.ifPresent(Lease::release);
             return 2 * pollNanos;

@@ -66,6 +66,11 @@ public final class BackupLocation implements Closeable {
         return new BackupLocation(location, config);
     }
 
+    /** Returns the URL of the S3 server that the other methods will use; empty for a directory. Sends no request. */
+    public Optional<String> endpoint() {
+        return store.endpoint();
+    }
+
     /**
      * Lists the restore points without reading them, oldest first.
      *

@@ -1,10 +1,14 @@
 package org.uitto.backup;
 
+import static org.uitto.backup.LocationCheck.NOTICE;
+import static org.uitto.backup.LocationCheck.PROBLEM;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.uitto.backup.internal.BackupStatusMessage.Report;
 
 /**
@@ -19,6 +23,9 @@ import org.uitto.backup.internal.BackupStatusMessage.Report;
  * @param errors why the attempts since the last point have failed, each with its node
  * @param omitted the groups that the newest point could not copy, as when no node runs them. Their last copies do not expire until they run
  *     again or are retired
+ * @param problems those of the errors that mean that a node's location is not the cluster's: it is unmounted, emptied, local to one node, or used by
+ *     another cluster. They need an operator
+ * @param notices the nodes that have a new location while others still have the old one
  */
 public record BackupStatus(
         String location,
@@ -28,11 +35,28 @@ public record BackupStatus(
         Duration interval,
         Instant expiry,
         List<String> errors,
-        List<String> omitted) {
+        List<String> omitted,
+        List<String> problems,
+        List<String> notices) {
     /** Copies the lists. */
     public BackupStatus {
         errors = List.copyOf(errors);
         omitted = List.copyOf(omitted);
+        problems = List.copyOf(problems);
+        notices = List.copyOf(notices);
+    }
+
+    /** Creates a status without problems and notices. */
+    public BackupStatus(
+            String location,
+            Optional<String> node,
+            Optional<Instant> lastPoint,
+            Duration age,
+            Duration interval,
+            Instant expiry,
+            List<String> errors,
+            List<String> omitted) {
+        this(location, node, lastPoint, age, interval, expiry, errors, omitted, List.of(), List.of());
     }
 
     /** Merges the views of several nodes. */
@@ -46,14 +70,29 @@ public record BackupStatus(
                         Duration.ofMillis(newest.ageMillis()),
                         Duration.ofMillis(newest.intervalMillis()),
                         Instant.ofEpochMilli(holder.orElse(newest).expiryMillis()),
-                        reports.stream()
-                                .filter(report -> !report.error().isEmpty() && report.sequence() >= newest.sequence())
-                                .map(report -> "node " + report.node() + ": " + report.error())
-                                .toList(),
-                        newest.omitted()));
+                        findings(
+                                reports,
+                                (report, line) -> line.startsWith(PROBLEM)
+                                        || (!line.startsWith(NOTICE) && !isOutdated(report, newest))),
+                        newest.omitted(),
+                        findings(reports, (report, line) -> line.startsWith(PROBLEM)),
+                        findings(reports, (report, line) -> line.startsWith(NOTICE))));
     }
 
-    /** Prefers the holder of the lease, because the numbers start again in a location that was emptied. */
+    private static boolean isOutdated(Report report, Report newest) {
+        return report.sequence() < newest.sequence() && report.location().equals(newest.location());
+    }
+
+    private static List<String> findings(List<Report> reports, BiPredicate<Report, String> filter) {
+        return reports.stream()
+                .flatMap(report -> report.error()
+                        .lines()
+                        .filter(line -> filter.test(report, line))
+                        .map(line -> "node " + report.node() + ": " + line))
+                .toList();
+    }
+
+    /** Prefers the holder of the lease, because the numbers start again in a new location. */
     static Optional<Report> newestOf(List<Report> reports) {
         return reports.stream()
                 .max(Comparator.<Report, Boolean>comparing(report -> report.sequence() > 0 && report.holdsLease())

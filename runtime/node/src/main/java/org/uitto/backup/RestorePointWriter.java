@@ -5,17 +5,14 @@ import static org.uitto.backup.internal.BackupSettings.OWNER;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -81,6 +78,7 @@ final class RestorePointWriter {
     private final PointReader reader;
     private final PointUploader uploader;
     private final PointRequests requests;
+    private final LocationCheck location;
     private final Consumer<List<String>> onStored;
     private final Path file;
     private final Path uploadedFile;
@@ -102,12 +100,16 @@ final class RestorePointWriter {
     /** Whether the last listing has shown that the location is this cluster's. */
     private boolean ownsLocation;
 
+    /** The number of the cluster's newest point at the last listing. It exceeds that of the head after an accepted loss. */
+    private long requiredSequence;
+
     /** @param onStored runs when a point is found to be uploaded, with the groups that the preceding one omitted */
     RestorePointWriter(
             BackupSetup setup,
             ProgressWatch progress,
             PointUploader uploader,
             PointRequests requests,
+            LocationCheck location,
             Consumer<List<String>> onStored) {
         Config config = setup.system().settings().config();
         this.setup = setup;
@@ -120,6 +122,7 @@ final class RestorePointWriter {
         this.reader = setup.reader(progress);
         this.uploader = uploader;
         this.requests = requests;
+        this.location = location;
         this.onStored = onStored;
         this.file = BackupSettings.workDirectory(config).resolve("upload-" + host.node() + ".uitto");
         this.uploadedFile = Path.of(file + ".uploading");
@@ -174,6 +177,8 @@ final class RestorePointWriter {
                 uploading.get().contents().ifPresent(uploading.get().files()::append);
                 List<String> omittedBefore = omitted();
                 stored = uploading;
+                RestorePoint point = uploading.get().point();
+                location.remember(point.sequence(), point.time());
                 uploading = Optional.empty();
                 onStored.accept(omittedBefore);
             }
@@ -315,7 +320,7 @@ final class RestorePointWriter {
 
     /** Rounds outwards, so that the cut lies within the point's time and duration. */
     private RestorePoint pointOf(BackupJob.Result result, boolean isFull) throws IOException {
-        long sequence = newest().map(RestorePoint::sequence).orElse(0L) + 1;
+        long sequence = Math.max(newest().map(RestorePoint::sequence).orElse(0L), requiredSequence) + 1;
         Instant now = host.now();
         return new RestorePoint(
                 sequence,
@@ -338,9 +343,11 @@ final class RestorePointWriter {
      */
     private List<RestorePoint> currentChain(GroupIdentity identity) throws IOException {
         ownsLocation = false;
-        SortedMap<String, Long> sizes = new TreeMap<>(
-                store.list(head().map(head -> RestorePoint.prefixOf(head.point().fullSequence()))
+        requiredSequence = location.sequenceToRequire();
+        SortedMap<String, Long> sizes = new TreeMap<>(store.list(
+                head().map(head -> RestorePoint.prefixOf(Math.min(head.point().fullSequence(), requiredSequence)))
                         .orElse("")));
+        location.require(sizes.keySet());
         uploading.map(Head::point).ifPresent(point -> sizes.put(point.name(), point.bytes()));
         if (head().isPresent()
                 && sizes.keySet().stream()
@@ -361,7 +368,14 @@ final class RestorePointWriter {
                 }));
         Optional<RestorePoint> last = points.isEmpty() ? Optional.empty() : Optional.of(points.get(points.size() - 1));
         boolean isKnown = last.equals(head().map(Head::point));
-        boolean wasOwner = claim(identity, sizes.subMap(OWNER, OWNER + ":").keySet(), last.isPresent() && !isKnown);
+        boolean wasOwner = claim(
+                identity,
+                LocationOwner.last(sizes.keySet()),
+                last.isPresent()
+                        && !isKnown
+                        && !(requiredSequence > 0
+                                && LocationCheck.acceptsLoss(
+                                        sizes.keySet(), last.get().sequence())));
         if (!isKnown && uploading.isPresent()) {
             throw new IOException("Another node has added a restore point during an upload.");
         } else if (!isKnown) {
@@ -372,7 +386,9 @@ final class RestorePointWriter {
         }
         RestorePoint end = last.orElseThrow();
         points.removeIf(point -> point.fullSequence() != end.fullSequence());
-        if (hasGap(points) || truncated.stream().anyMatch(points::contains)) {
+        if (end.sequence() < requiredSequence
+                || hasGap(points)
+                || truncated.stream().anyMatch(points::contains)) {
             system.log()
                     .warn(
                             "A backup in {} is missing or truncated, so the next one is full. See \"restore --verify\".",
@@ -405,26 +421,22 @@ final class RestorePointWriter {
     }
 
     /**
-     * Makes sure that the last of the {@code owners} objects names this cluster, and returns whether it already did. A recovered cluster
-     * succeeds the one that it continues, but a restored one does not.
+     * Makes sure that the {@code last} owner object names this cluster, and returns whether it already did.
      *
      * @param hasUnknownPoints whether the newest point may be another cluster's, because this node has not seen it as the owner
      */
-    private boolean claim(GroupIdentity identity, Set<String> owners, boolean hasUnknownPoints) throws IOException {
-        Optional<String> last =
-                owners.stream().filter(name -> name.matches(OWNER + "\\d{6}")).max(Comparator.naturalOrder());
-        String owner = last.isPresent() ? readOwner(last.get()) : "";
-        ownsLocation = owner.equals(identity.toString());
+    private boolean claim(GroupIdentity identity, Optional<String> last, boolean hasUnknownPoints) throws IOException {
+        LocationOwner owner = last.isPresent() ? LocationOwner.read(store, last.get()) : new LocationOwner("");
+        ownsLocation = owner.is(identity);
         if (ownsLocation) {
             return true;
         } else if (last.isEmpty() && hasUnknownPoints) {
-            throw new UnusableBackupException(settings.location() + " has restore points, but has lost the object "
+            throw new UnusableBackupException(LocationCheck.PROBLEM + settings.location()
+                    + " has restore points, but has lost the object "
                     + OWNER + "* that names their cluster. Put it back, or set uitto.backup.location to a new location."
                     + " The points can still be restored.");
         }
-        if (last.isEmpty()
-                || (owner.matches("(?!0{16})\\p{XDigit}{16}")
-                        && identity.succeeds(new GroupIdentity(HexFormat.fromHexDigitsToLong(owner))))) {
+        if (last.isEmpty() || owner.isOrPrecedes(identity)) {
             int number = last.map(name -> Integer.parseInt(name.substring(OWNER.length())))
                             .orElse(0)
                     + 1;
@@ -432,17 +444,13 @@ final class RestorePointWriter {
             ownsLocation = true; // A full location has room for this object only after an expiry.
             store.create(name, Files.writeString(file, identity + "\n"));
             deleteLocalFiles();
-            ownsLocation = readOwner(name).equals(identity.toString());
+            ownsLocation = LocationOwner.read(store, name).is(identity);
             if (ownsLocation) {
                 return false;
             }
         }
         throw new UnusableBackupException(
-                settings.location()
+                LocationCheck.PROBLEM + settings.location()
                         + " belongs to another cluster, such as the one that this cluster was restored from. Set uitto.backup.location to a new location.");
-    }
-
-    private String readOwner(String name) throws IOException {
-        return new String(store.read(name, 0, 64), StandardCharsets.US_ASCII).strip();
     }
 }

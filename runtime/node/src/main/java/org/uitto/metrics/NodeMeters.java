@@ -119,6 +119,11 @@ final class NodeMeters {
                 () -> backups.map(status -> status.interval().toMillis() / 1000.0)
                         .orElse(Double.NaN));
         meters.gauge(
+                "uitto.backup.location",
+                "problems",
+                "Above 0 if the node's backup location lacks the cluster's restore points, or belongs to another cluster",
+                () -> backups.map(status -> status.problems().size()).orElse(0));
+        meters.gauge(
                 "uitto.backup.omitted",
                 "groups",
                 "Groups that the newest restore point could not copy",

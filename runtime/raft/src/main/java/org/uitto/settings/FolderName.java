@@ -22,12 +22,15 @@ final class FolderName {
 
     private static final List<String> QUOTE_PAIRS = List.of("''", "\"\"", "``", "\u2018\u2019", "\u201C\u201D");
 
+    /** A URL, or an export as in fstab. A drive of Windows has only one letter. */
+    private static final String REMOTE = "[^/\\\\'\"`\u2018\u201C$]{2,}:.*";
+
     private FolderName() {}
 
     /** Like {@link #problem}, for a directory or a URL. The finding does not repeat a URL, which may contain credentials. */
     static Optional<Finding> problemOfLocation(String path, String location) {
         String name = location.strip();
-        if (name.isEmpty() || name.matches("(?s)~.*|[A-Za-z][A-Za-z0-9+]+:.*")) {
+        if (name.isEmpty() || name.matches("(?s)~.*|" + REMOTE)) {
             return Optional.empty(); // Checked where it is opened.
         }
         return name.contains("://") ? quotes(path, name) : problem(path, name);
@@ -140,6 +143,8 @@ final class FolderName {
                             + "\" would be a folder named with a dollar sign: variables are not substituted within quotes. Write the variable outside of the quotes, such as ${HOME}\"/data\".");
         } else if (name.startsWith("file:")) {
             return Optional.of("\"" + name + "\" would be a folder named \"file:\". Write the path alone.");
+        } else if (name.matches(REMOTE) && name.contains(":/")) {
+            return Optional.of("it looks like a server, but would be a folder on this machine. Write a local path.");
         } else if (name.contains("\\") && File.separatorChar != '\\') {
             return Optional.of("\"" + name + "\" would be one folder with backslashes in its name. Write \"/\" between"
                     + " folders.");

@@ -44,6 +44,8 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
     final BackupSettings settings;
     long uploadBytesPerSecond = Long.MAX_VALUE;
     Duration clockError = Duration.ZERO;
+    List<Report> otherNodes = List.of();
+    String memory = "";
 
     private final Path folder;
     private final List<Change> changes = new ArrayList<>();
@@ -78,7 +80,7 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
                                         .length()
                                 / uploadBytesPerSecond),
                         task),
-                () -> CompletableFuture.completedFuture(List.of()));
+                () -> CompletableFuture.completedFuture(otherNodes));
     }
 
     /** Restarts the nodes and the agent. */
@@ -264,6 +266,16 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
     @Override
     public Optional<GroupIdentity> identity() {
         return Optional.of(new GroupIdentity(1));
+    }
+
+    @Override
+    public Optional<String> remembered() {
+        return Optional.of(memory);
+    }
+
+    @Override
+    public void remember(String text) {
+        memory = text;
     }
 
     @Override

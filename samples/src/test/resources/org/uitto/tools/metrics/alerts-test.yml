@@ -128,6 +128,19 @@ tests:
           - exp_labels: { severity: warning, cluster: one }
             exp_annotations: { summary: 'The newest restore point is 15m 0s old.' }
 
+  - name: A share is not mounted
+    interval: 1m
+    input_series:
+      - { series: 'uitto_backup_location_problems{cluster="one",node="a"}', values: '0x20' }
+      - { series: 'uitto_backup_location_problems{cluster="one",node="b"}', values: '1x20' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: UittoBackupLocation, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: UittoBackupLocation
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: one, node: b }
+            exp_annotations: { summary: "Node b does not see the cluster's backups in its location." }
+
   - name: Restore points are partial
     interval: 1m
     input_series:

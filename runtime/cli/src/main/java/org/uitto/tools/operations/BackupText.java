@@ -39,9 +39,16 @@ final class BackupText {
                         .orElse("no restore point is known yet.");
     }
 
+    static List<String> problems(BackupStatus status) {
+        return status.problems().stream().map(problem -> "On " + problem).toList();
+    }
+
     static List<String> warnings(BackupStatus status) {
         List<String> warnings = new ArrayList<>();
-        status.errors().forEach(error -> warnings.add("Backups fail on " + error));
+        status.errors().stream()
+                .filter(error -> !status.problems().contains(error))
+                .forEach(error -> warnings.add("Backups fail on " + error));
+        status.notices().forEach(notice -> warnings.add("On " + notice));
         if (!status.omitted().isEmpty()) {
             warnings.add(
                     "Restore points are partial, because " + status.omitted()

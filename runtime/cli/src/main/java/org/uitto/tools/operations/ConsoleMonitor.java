@@ -107,6 +107,7 @@ final class ConsoleMonitor {
                 .status(view.replies().keySet(), timeout)
                 .toCompletableFuture()
                 .join();
+        backups.map(BackupText::problems).map(Kind.BACKUP_LOCATION::ofAll).ifPresent(findings::addAll);
         backups.ifPresent(status -> findings.addAll(Kind.BACKUP.ofAll(backupWarnings(status))));
         findings.addAll(messageFindings(view));
         if (view.groups().isEmpty() && !view.replies().isEmpty()) {

@@ -51,6 +51,11 @@ record Finding(Kind kind, String text) {
                 "Queries fail unless another replica serves them. The entities keep working.",
                 ""),
         PARKED_MESSAGE(Severity.PROBLEM, "Parked or lost messages", "Fix the cause, then retry or discard them.", ""),
+        BACKUP_LOCATION(
+                Severity.PROBLEM,
+                "Backups are not where they should be",
+                "Check the location on these nodes. See UittoBackupLocation in docs/operate/runbook.md.",
+                "status"),
         INCOMPATIBLE_RELEASE(
                 Severity.WARNING,
                 "A release is incompatible with stored data",

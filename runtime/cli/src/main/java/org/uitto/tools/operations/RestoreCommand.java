@@ -2,6 +2,7 @@ package org.uitto.tools.operations;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.BackupLocation;
@@ -24,6 +26,7 @@ import org.uitto.backup.Restore;
 import org.uitto.backup.RestoreChoice;
 import org.uitto.backup.Restored;
 import org.uitto.backup.UnusableBackupException;
+import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.RestoreTime;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.EnvironmentSettings;
@@ -47,6 +50,8 @@ public final class RestoreCommand implements Callable<Integer> {
     /** Each skipped index takes five bytes per group on every node, until its next snapshot. */
     private static final int MAX_SKIPPED = 20_000_000;
 
+    private static final String ENDPOINT = "uitto.backup.s3.endpoint";
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -67,6 +72,13 @@ public final class RestoreCommand implements Callable<Integer> {
             description =
                     "Take the last restore point of LOCATION before this time, such as 2026-12-29T14:05:00Z, \"2026-12-29 16:05 +02:00\" or \"90m ago\". Default: the newest.")
     private @Nullable String at;
+
+    @Option(
+            names = "--endpoint",
+            paramLabel = "URL|amazon",
+            description =
+                    "The S3 server of LOCATION. Required without --config, unless a variable such as AWS_ENDPOINT_URL names it.")
+    private @Nullable String endpoint;
 
     @Option(names = "--verify", description = "Read and verify every object of LOCATION, without changing anything.")
     private boolean verify;
@@ -162,12 +174,12 @@ public final class RestoreCommand implements Callable<Integer> {
         RestoreChoice choice = choice();
         PrintWriter out = spec.commandLine().getOut();
         try {
-            Config settings = preview && config == null && !EnvironmentSettings.areGiven(spec)
-                    ? ActorSystems.withServerDefaults(ConfigFactory.empty())
-                    : preview
-                            ? EnvironmentSettings.ofClient(spec, config)
-                            : EnvironmentSettings.ofStoppedNode(spec, config);
+            Config settings = settingsOfLocation();
             try (BackupLocation location = BackupLocation.open(source, settings)) {
+                location.endpoint().ifPresent(url -> {
+                    spec.commandLine().getErr().println("Using the S3 endpoint " + url + ".");
+                    spec.commandLine().getErr().flush();
+                });
                 if (preview) {
                     RestorePointPrinter printer = new RestorePointPrinter(location, format, out);
                     return verify ? printer.verify() : printer.preview(time);
@@ -185,6 +197,28 @@ public final class RestoreCommand implements Callable<Integer> {
             format.printJson(out, () -> BackupJson.refused(BackupText.reason(e)));
             throw e;
         }
+    }
+
+    /** Without a cluster's settings, nothing shows which server has the bucket. The SDK would send its credentials to Amazon. */
+    private Config settingsOfLocation() {
+        boolean hasSettings = config != null || EnvironmentSettings.areGiven(spec);
+        Config settings = !hasSettings
+                ? ActorSystems.withServerDefaults(ConfigFactory.empty())
+                : preview
+                        ? EnvironmentSettings.ofClient(spec, config)
+                        : EnvironmentSettings.ofStoppedNode(spec, config);
+        if (endpoint != null) {
+            return settings.withValue(
+                    ENDPOINT, ConfigValueFactory.fromAnyRef(endpoint.equalsIgnoreCase("amazon") ? "" : endpoint));
+        } else if (!hasSettings
+                && BackupSettings.normalize(source).startsWith(BackupSettings.S3)
+                && settings.getString(ENDPOINT).isEmpty()
+                && Stream.of("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3")
+                        .allMatch(name -> System.getenv().getOrDefault(name, "").isBlank())) {
+            throw new IllegalArgumentException(
+                    "The S3 endpoint is unknown, so no server was asked. Pass the cluster's settings with --config, or --endpoint URL, or --endpoint amazon.");
+        }
+        return settings;
     }
 
     private int refuse(String reason) {

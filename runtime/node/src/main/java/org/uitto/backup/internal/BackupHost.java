@@ -33,5 +33,13 @@ public interface BackupHost {
         return false;
     }
 
+    /** Returns the last text that was passed to {@link #remember} before this node started, or "" if none was. Empty until it has been read. */
+    default Optional<String> remembered() {
+        return Optional.of("");
+    }
+
+    /** Starts to store a text with this node's data. */
+    default void remember(String text) {}
+
     <T> void spawn(Behavior<T> behavior, String name);
 }

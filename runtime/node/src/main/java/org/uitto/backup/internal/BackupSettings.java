@@ -1,6 +1,7 @@
 package org.uitto.backup.internal;
 
 import com.typesafe.config.Config;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,18 @@ public record BackupSettings(String location, Duration interval, Duration retent
             Pattern.compile("(\\d{10})-(\\d{10})-([0-9T.]{19}Z)-(\\d{1,9})-(\\d{1,18})\\.uitto");
 
     private static final Pattern BUCKET = Pattern.compile("s3://([A-Za-z0-9._-]{3,255})(/.*)?");
+
+    /** Text that is a valid path, but whose author means something else. */
+    private static final Pattern NO_FOLDER = Pattern.compile(String.join(
+            "|",
+            "(?si)off|on|no|yes|false|true|none|null|nil|disabled?|enabled?|auto|default|[01-]",
+            "s3(/.*)?",
+            "[^/\\\\]{2,}:.*", // A URL, or an export as in fstab or scp.
+            File.separatorChar == '/' ? "\\w:.*|//[^/].*" : "(?!)", // A drive or a share of Windows.
+            "(\\d+\\.){3}\\d+(/.*)?|([\\w-]+\\.)+[a-z]{2,}/.*")); // A host without a scheme.
+
+    private static final String FORMS =
+            "A backup location must be s3://BUCKET/PREFIX, without credentials or an endpoint, or the path of a directory, such as /mnt/backups.";
     private static final long MARGIN_BYTES = 256 << 20;
 
     /** Returns the settings; empty if backups are off. */
@@ -61,12 +74,16 @@ public record BackupSettings(String location, Duration interval, Duration retent
     public static String normalize(String location) {
         String text = location.strip();
         Matcher bucket = BUCKET.matcher(text);
-        if (bucket.matches() && !text.contains("@") && !text.contains("?")) {
+        if (bucket.matches() && !text.contains("@") && !text.contains("?") && text.indexOf("://", S3.length()) < 0) {
             return S3
                     + (text.substring(S3.length()) + "/").replaceAll("/+", "/").replaceFirst("/$", "");
-        } else if (text.isEmpty() || text.startsWith("~") || text.matches("(?s)[A-Za-z][A-Za-z0-9+]+:.*")) {
+        } else if (text.isEmpty() || text.startsWith("~") || text.contains("://")) {
+            throw new IllegalArgumentException(FORMS);
+        } else if (NO_FOLDER.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "A backup location must be s3://BUCKET/PREFIX, without credentials or an endpoint, or the path of a directory, such as /mnt/backups.");
+                    FORMS
+                            + " This one looks like a server or a switch, but would be a folder on this machine. Mount a share first, and name its mount point."
+                            + " For no backups, leave it empty. If you mean a relative folder of that name, start it with \"./\".");
         }
         return Path.of(text).toAbsolutePath().normalize().toString();
     }

@@ -21,7 +21,7 @@ public sealed interface BackupStatusMessage extends NoSerializationVerificationN
      * One node's view of the backups. Points in time are in milliseconds since 1970.
      *
      * @param sequence that of the newest restore point that the node knows; 0 if it knows none
-     * @param error why its last attempt has failed; empty if there is a newer restore point
+     * @param error why its last attempt has failed; empty if there is a newer restore point. Further lines are about its location
      */
     record Report(
             String node,

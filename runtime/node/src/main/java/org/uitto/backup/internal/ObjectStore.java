@@ -7,6 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** Immutable objects in a directory, or below a prefix of a bucket. Every method blocks. Error messages contain no credentials. Thread-safe. */
@@ -34,6 +35,11 @@ public interface ObjectStore extends Closeable {
 
     /** Deletes the remains of the interrupted calls of {@link #create} that started before {@code time}. */
     void deleteIncomplete(Instant time) throws IOException;
+
+    /** Returns the URL of the server that the requests go to; empty for a directory. */
+    default Optional<String> endpoint() {
+        return Optional.empty();
+    }
 
     @Override
     default void close() {}

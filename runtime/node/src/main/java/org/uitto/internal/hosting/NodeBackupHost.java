@@ -3,14 +3,27 @@ package org.uitto.internal.hosting;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.jspecify.annotations.Nullable;
 import org.uitto.backup.internal.BackupHost;
 import org.uitto.backup.internal.BackupLeaseProvider;
 import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
 
 /** Gives continuous backups access to this node. */
-public record NodeBackupHost(NodeEnvironment environment, LocalReplicaRunner hosting) implements BackupHost {
+public final class NodeBackupHost implements BackupHost {
+    private final NodeEnvironment environment;
+    private final LocalReplicaRunner hosting;
+    private final AtomicReference<Optional<String>> remembered = new AtomicReference<>(Optional.empty());
+    private @Nullable ActorRef memory;
+
+    public NodeBackupHost(NodeEnvironment environment, LocalReplicaRunner hosting) {
+        this.environment = environment;
+        this.hosting = hosting;
+    }
+
     @Override
     public String node() {
         return environment.settings().node().orElseThrow().value();
@@ -43,6 +56,24 @@ public record NodeBackupHost(NodeEnvironment environment, LocalReplicaRunner hos
     @Override
     public boolean isClockConfirmed() {
         return environment.clock().isBounded();
+    }
+
+    @Override
+    public Optional<String> remembered() {
+        memory();
+        return remembered.get();
+    }
+
+    @Override
+    public void remember(String text) {
+        memory().tell(text, ActorRef.noSender());
+    }
+
+    private synchronized ActorRef memory() {
+        if (memory == null) {
+            memory = environment.spawn(BackupMemoryStore.props(node(), remembered), "uitto-backup-memory");
+        }
+        return memory;
     }
 
     @Override

@@ -29,6 +29,7 @@ final class BackupSettingsCheck {
                     RETENTION,
                     UittoSettings.duration(config, RETENTION).compareTo(interval) >= 0,
                     "it must be at least " + INTERVAL + ".");
+            RetentionCheck.requireClearUnit(config, RETENTION);
         }
         if (target.isPresent() || source.isPresent()) {
             Path work = BackupSettings.workDirectory(config);

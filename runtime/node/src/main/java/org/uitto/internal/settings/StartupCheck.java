@@ -62,6 +62,7 @@ public final class StartupCheck {
             findings.addAll(SecurityConfigCheck.of(config));
         }
         throwIfRejected(config, findings); // The next check reads a setting that must be valid.
+        RetentionCheck.requireUnit(config, GroupKeys.EXPIRY_SETTING);
         TlsReview.ofOperators(config).ifPresent(findings::add);
         throwIfRejected(config, findings);
         for (Finding finding : findings) {

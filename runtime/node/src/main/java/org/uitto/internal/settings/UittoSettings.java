@@ -388,6 +388,7 @@ public record UittoSettings(
         if (time.compareTo(MIN_RETENTION) < 0) {
             throw SettingException.at(config, path, "\"" + keep + "\" is " + problem);
         }
+        RetentionCheck.requireClearUnit(config, path);
         return new EventSettings(EventSettings.Scope.ALL, Optional.of(time));
     }
 

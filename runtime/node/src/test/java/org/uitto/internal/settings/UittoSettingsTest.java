@@ -389,4 +389,22 @@ class UittoSettingsTest {
                 Duration.ofMillis(1800),
                 UittoSettings.of(config(on), "system").raft().lease());
     }
+
+    @Test
+    void refusesOnlyAnAmbiguousRetention() throws IOException {
+        String path = "uitto.events.keep";
+        for (String text : List.of("1m", "6 m", "1.5m", "604800", "31536000")) {
+            Config config = config(path + " = " + text);
+            String message =
+                    String.valueOf(assertThrows(RuntimeException.class, () -> UittoSettings.of(config, "system"))
+                            .getMessage());
+            assertTrue(message.contains("is ambiguous"), message);
+        }
+        for (String text : List.of("1 minute", "90 s", "1440m", "604800 s", "604800000")) {
+            Config config = config(path + " = " + text);
+            assertEquals(
+                    new EventSettings(EventSettings.Scope.ALL, Optional.of(config.getDuration(path))),
+                    UittoSettings.of(config, "system").events());
+        }
+    }
 }

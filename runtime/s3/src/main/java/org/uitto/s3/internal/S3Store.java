@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -290,7 +291,12 @@ public final class S3Store implements ObjectStore {
     }
 
     private void abort(String key, String upload) {
-        client.abortMultipartUpload(request -> request.bucket(bucket).key(key).uploadId(upload));
+        try {
+            client.abortMultipartUpload(
+                    request -> request.bucket(bucket).key(key).uploadId(upload));
+        } catch (NoSuchUploadException e) {
+            // It was completed or aborted meanwhile.
+        }
     }
 
     /** Unlike {@link RequestBody#fromBytes}, makes no copy. */
@@ -356,8 +362,22 @@ public final class S3Store implements ObjectStore {
                             upload.initiated() == null || upload.initiated().isBefore(time))
                     .forEach(upload -> abort(upload.key(), upload.uploadId()));
         } catch (SdkException e) {
+            if (e instanceof S3Exception refusal
+                    && "NoSuchUpload".equals(refusal.awsErrorDetails().errorCode())) {
+                return; // Some servers reply so to the listing, if there is no upload.
+            }
             throw failure("abort the incomplete uploads in", "", e);
         }
+    }
+
+    @Override
+    public Optional<String> endpoint() {
+        URI url = client.serviceClientConfiguration()
+                .endpointOverride()
+                .orElseGet(() -> URI.create("https://"
+                        + S3Client.serviceMetadata()
+                                .endpointFor(client.serviceClientConfiguration().region())));
+        return Optional.of(url.toString().replaceFirst("//[^/]*@", "//"));
     }
 
     private static boolean hasStatus(SdkException failure, int status) {

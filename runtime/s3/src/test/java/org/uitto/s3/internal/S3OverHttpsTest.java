@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -186,5 +189,32 @@ class S3OverHttpsTest {
         assertUploads(100, "");
 
         assertEquals(List.of("assume role", "put"), bucket.operations);
+    }
+
+    @Test
+    void onlyAnEmptyListOfUploadsIsNoFailure() throws IOException {
+        bucket.object = new byte[1];
+        String all = "uitto.backup.s3 { endpoint = \"" + bucket.endpoint() + "\", " + KEYS + " }";
+        try (ObjectStore store = ObjectStore.open("s3://backups", ConfigFactory.load(ConfigFactory.parseString(all)))) {
+            fail("get", 1, "404 NoSuchUpload");
+            store.deleteIncomplete(Instant.EPOCH);
+
+            fail("get", 2, "404 NoSuchBucket");
+            assertThrows(IOException.class, () -> store.deleteIncomplete(Instant.EPOCH));
+        }
+    }
+
+    @Test
+    void namesItsEndpointWithoutARequest() throws IOException {
+        Config config =
+                ConfigFactory.load(ConfigFactory.parseString("uitto.backup.s3 { region = eu-north-1, " + KEYS + " }"));
+        try (ObjectStore store = ObjectStore.open("s3://backups", config)) {
+            assertEquals(Optional.of("https://s3.eu-north-1.amazonaws.com"), store.endpoint());
+        }
+        System.setProperty("aws.endpointUrlS3", bucket.endpoint());
+        try (ObjectStore store = ObjectStore.open("s3://backups", config)) {
+            assertEquals(Optional.of(bucket.endpoint()), store.endpoint());
+        }
+        assertEquals(List.of(), bucket.operations);
     }
 }

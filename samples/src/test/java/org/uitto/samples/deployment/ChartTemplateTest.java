@@ -139,7 +139,8 @@ class ChartTemplateTest {
 
     @Test
     void aSecondChartOfAParentNeedsANameAndLeavesTheFirstAsItIs() throws Exception {
-        Path parent = Files.createDirectories(folder.resolve("parent/charts")).getParent();
+        Path parent = folder.resolve("parent");
+        Files.createDirectories(parent.resolve("charts"));
         Files.createSymbolicLink(parent.resolve("charts/uitto"), Path.of(chart).toAbsolutePath());
         Files.writeString(parent.resolve("Chart.yaml"), """
                 apiVersion: v2

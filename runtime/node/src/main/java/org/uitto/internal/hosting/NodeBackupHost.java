@@ -1,6 +1,7 @@
 package org.uitto.internal.hosting;
 
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicReference;
@@ -61,7 +62,7 @@ public final class NodeBackupHost implements BackupHost {
     @Override
     public Optional<String> remembered() {
         memory();
-        return remembered.get();
+        return Objects.requireNonNull(remembered.get());
     }
 
     @Override

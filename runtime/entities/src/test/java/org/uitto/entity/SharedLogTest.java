@@ -78,7 +78,9 @@ class SharedLogTest {
 
     private void create(String settings, List<String> nodes) {
         cluster = new LoopbackCluster(
-                ConfigFactory.parseString(settings).withFallback(Purse.REGISTRATIONS), nodes.toArray(String[]::new));
+                ConfigFactory.parseString(settings + "\nuitto.log.snapshot-store = \"uitto.snapshot-store\"")
+                        .withFallback(Purse.REGISTRATIONS),
+                nodes.toArray(String[]::new));
     }
 
     @AfterEach
@@ -211,7 +213,7 @@ class SharedLogTest {
 
         for (int amount = 1; amount <= 2; amount++) {
             cluster.stop("a");
-            system = startWithoutMembers("a", "");
+            system = startWithoutMembers("a", "uitto.proxy.give-up-after = 3 s");
             for (int i = 0; i < 3; i++) {
                 put(system, Purse.KEY, "anna", amount);
                 snapshot("a");
@@ -280,7 +282,7 @@ class SharedLogTest {
     @Test
     @Tag("thorough")
     void aStreamHasEveryEventOrFails() {
-        create(LINE + "uitto.snapshot.retained-log-bytes = 1", List.of("a"));
+        create(LINE + "uitto.snapshot.retained-log-bytes = 1 B", List.of("a"));
         ActorSystem<Void> system = start("a", "");
         put(system, KEPT, "anna", 1);
         put(system, Purse.KEY, "anna", 2);
@@ -303,7 +305,7 @@ class SharedLogTest {
     @Test
     @Tag("thorough")
     void anErasureConcernsOnlyTheEntityOfItsType() {
-        create(LINE + "uitto.erasure.delay = 10 ms", List.of("a"));
+        create(LINE + "uitto.erasure.delay = 50 ms", List.of("a"));
         ActorSystem<Void> system = start("a", "");
         put(system, KEPT, "anna", 1);
         put(system, KEPT, "bert", 2);

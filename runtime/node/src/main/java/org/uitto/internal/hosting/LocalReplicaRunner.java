@@ -76,7 +76,7 @@ public final class LocalReplicaRunner {
         this.placement = new TypePlacement(environment, this, proxies, admin.census());
         node.ifPresent(self -> proxies.aliases().subscribe((part, log) -> {
             hosted.alias(part, log);
-            placement.onAlias(part);
+            placement.onChange(part);
         }));
         this.names = new ClusterNameCheck(environment, admin.census());
         node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ final class LocalSharedLogs {
     private final LocalReplicaRunner hosting;
     private final Aliases aliases;
     private final Function<String, EntityAddressing> addressing;
-    private final Map<GroupId, SharedLog> started = new TreeMap<>();
+    private final Map<GroupId, SharedLog> started = new ConcurrentSkipListMap<>();
     private final Set<GroupId> unlisted = new TreeSet<>();
     private final org.apache.pekko.actor.ActorRef list;
 
@@ -84,9 +84,15 @@ final class LocalSharedLogs {
             log = new SharedLog(
                     new SharedAddressing(addressing),
                     parts -> parts.forEach(part -> aliases.add(new GroupId(part), group)));
-            hosting.start(new ReplicaDefinition(
-                    group, log::behavior, Set.of(), Optional.empty(), OptionalInt.empty(), Optional.empty()));
-            started.put(group, log);
+
+            started.put(group, log); // First, because the replica may report its parts at once.
+            try {
+                hosting.start(new ReplicaDefinition(
+                        group, log::behavior, Set.of(), Optional.empty(), OptionalInt.empty(), Optional.empty()));
+            } catch (RuntimeException e) {
+                started.remove(group);
+                throw e;
+            }
         }
         return log;
     }
@@ -94,12 +100,21 @@ final class LocalSharedLogs {
     /** Runs a type in a log as soon as that has it. */
     void attach(HostedType type, GroupId log) {
         detach(type, Optional.of(log));
-        start(log)
-                .attach(
-                        type.group(),
-                        new SharedLog.PartType(
-                                () -> StateMachineDefinition.of(type.part()),
-                                hosting.retainsEvents(new GroupId(type.group()), type.part())));
+        start(log);
+        attachIfStarted(type, log);
+    }
+
+    /** Like {@link #attach}, but does nothing unless the log's replica is started. For any thread. */
+    void attachIfStarted(HostedType type, GroupId group) {
+        SharedLog log = started.get(group);
+        if (log == null || log.isAttached(type.group())) {
+            return;
+        }
+        log.attach(
+                type.group(),
+                new SharedLog.PartType(
+                        () -> StateMachineDefinition.of(type.part()),
+                        hosting.retainsEvents(new GroupId(type.group()), type.part())));
     }
 
     /** Withdraws a type from all logs but {@code except}. */

@@ -88,7 +88,7 @@ public final class TypePlacement {
     /** The logs that the last census has shown. */
     private Set<GroupId> seenLogs = Set.of();
 
-    private @Nullable LocalSharedLogs logs;
+    private volatile @Nullable LocalSharedLogs logs;
     private boolean isWaiting;
     private boolean isScheduled;
 
@@ -114,7 +114,7 @@ public final class TypePlacement {
         } finally {
             if (earlier == null) {
                 open(type);
-                execute(() -> pending.add(placed));
+                onChange(placed.group());
             }
         }
     }
@@ -169,9 +169,16 @@ public final class TypePlacement {
         return Objects.requireNonNull(logs);
     }
 
-    /** Called for each new alias. */
-    void onAlias(GroupId part) {
-        execute(() -> Optional.ofNullable(types.get(part)).ifPresent(pending::add));
+    /** Called for each new alias and each new type. A part starts at once, so that no request finds it suspended in between. */
+    void onChange(GroupId part) {
+        Placed placed = types.get(part);
+        LocalSharedLogs local = logs;
+        if (placed != null) {
+            aliases.logOf(part)
+                    .filter(log -> local != null)
+                    .ifPresent(log -> Objects.requireNonNull(local).attachIfStarted(placed.type, log));
+            execute(() -> pending.add(placed));
+        }
     }
 
     /** Returns whether a group must not bootstrap, because a shared log may have its type. */

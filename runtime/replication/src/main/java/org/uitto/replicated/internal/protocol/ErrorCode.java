@@ -42,7 +42,10 @@ public enum ErrorCode {
     UNIQUE_UNAVAILABLE(31),
 
     /** The replica does not run this part of its shared log at present. Another may serve the read. */
-    PART_UNAVAILABLE(40);
+    PART_UNAVAILABLE(40),
+
+    /** The replica is still loading this part. Another may serve the read, or the same one later. */
+    PART_STARTING(41);
 
     private static final int TAG = 1;
 
@@ -53,6 +56,10 @@ public enum ErrorCode {
 
     ErrorCode(int number) {
         this.number = number;
+    }
+
+    public boolean isOfUnavailablePart() {
+        return this == PART_UNAVAILABLE || this == PART_STARTING;
     }
 
     /** Returns the fields of a failure with this code. */

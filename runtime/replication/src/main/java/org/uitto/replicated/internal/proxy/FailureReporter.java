@@ -44,7 +44,7 @@ final class FailureReporter {
             case DUPLICATE_KEY ->
                 new ReplicationException.DuplicateKey(failed.message(), Rejection.constraintIn(failed.message()));
             case UNIQUE_UNAVAILABLE -> new ReplicationException.UniqueUnavailable(failed.message());
-            case PART_UNAVAILABLE -> new ReplicationException.NotLeader(failed.message());
+            case PART_UNAVAILABLE, PART_STARTING -> new ReplicationException.NotLeader(failed.message());
             case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
         };
     }

@@ -57,6 +57,9 @@ final class ReadQueue {
     /** The reads that can be sent, by required index and then in arrival order. */
     private final TreeMap<Long, ArrayDeque<PendingCommand>> ready = new TreeMap<>();
 
+    /** Like {@link #ready}, for the reads that are repeated at the next tick. */
+    private final TreeMap<Long, ArrayDeque<PendingCommand>> paused = new TreeMap<>();
+
     private final List<SentReads> sent = new ArrayList<>();
     private int replica;
 
@@ -124,6 +127,11 @@ final class ReadQueue {
         return knownIndex
                 .filter(index -> nowNanos - index.askedAtNanos() <= atMost.toNanos())
                 .isPresent();
+    }
+
+    private void resumePaused() {
+        paused.forEach((minIndex, reads) -> reads.forEach(read -> queue(minIndex, read)));
+        paused.clear();
     }
 
     private void queue(long minIndex, PendingCommand read) {
@@ -302,12 +310,16 @@ final class ReadQueue {
         Refusals refusals = read.refusals == null ? new Refusals(refusal) : read.refusals;
         read.refusals = refusals;
         refusals.onRefused(attempt.contact(), refusal);
-        if (untried(refusals).isEmpty()) {
+        boolean isRefusedByAll = untried(refusals).isEmpty();
+        if (isRefusedByAll && !refusals.isStarting()) {
             return Optional.of(refusals.failure(locator.contacts()));
         }
         waitingCount++;
         long minIndex = attempt.minIndex() == ReadBatch.BY_LEASE ? appliedIndex : attempt.minIndex();
-        ready.computeIfAbsent(minIndex, added -> new ArrayDeque<>()).addFirst(read);
+        read.refusals = isRefusedByAll ? null : refusals;
+        (isRefusedByAll ? paused : ready)
+                .computeIfAbsent(minIndex, added -> new ArrayDeque<>())
+                .addFirst(read);
         return Optional.empty();
     }
 
@@ -340,6 +352,7 @@ final class ReadQueue {
      * out.
      */
     List<PendingCommand> tick(long nowNanos) {
+        resumePaused();
         pendingRequest.filter(request -> indexBackoff.isDue(nowNanos)).ifPresent(this::requeue);
         List<SentReads> overdue = new ArrayList<>();
         sent.removeIf(reads -> isOverdue(reads, nowNanos) && overdue.add(reads));
@@ -385,6 +398,7 @@ final class ReadQueue {
 
     /** Removes and returns all reads. */
     List<PendingCommand> takeAll() {
+        resumePaused();
         sent.forEach(this::requeue);
         sent.clear();
         return takeWaitingIf(read -> true);
@@ -412,6 +426,7 @@ final class ReadQueue {
 
     /** Discards the read indexes of a history that the proxy has left. The reads that used them ask for another. */
     void leaveHistory() {
+        resumePaused();
         sent.forEach(this::requeue);
         sent.clear();
         replica = 0; // The nearest one may have been left only because its replies were from the new history.

@@ -39,7 +39,7 @@ record ReadResultHandler(ReadQueue reads, ReadTokens tokens, LeaderFinder leader
         } else if (result instanceof Failed failed
                 && (failed.code() == ErrorCode.VIEW_BUILDING
                         || failed.code() == ErrorCode.VIEW_UNAVAILABLE
-                        || failed.code() == ErrorCode.PART_UNAVAILABLE)) {
+                        || failed.code().isOfUnavailablePart())) {
             reads.retryElsewhere(read, failed, appliedIndex).ifPresent(last -> finalResults.accept(read, last));
         } else {
             finalResults.accept(read, result);

@@ -33,7 +33,9 @@ final class Refusals {
 
     void onRefused(String contact, Failed refusal) {
         refusing.add(contact);
-        reason = refusal.code() == ErrorCode.VIEW_BUILDING ? refusal : reason;
+        reason = refusal.code() == ErrorCode.VIEW_BUILDING || refusal.code() == ErrorCode.PART_STARTING
+                ? refusal
+                : reason;
     }
 
     /** Returns the replica to try next; empty if none is left. */
@@ -45,6 +47,11 @@ final class Refusals {
 
     private int attemptsAt(String contact) {
         return attemptCounts.getOrDefault(contact, 0);
+    }
+
+    /** Returns whether a replica is loading the part of a shared log that the read is for. */
+    boolean isStarting() {
+        return reason.code() == ErrorCode.PART_STARTING;
     }
 
     Failed failure(List<String> contacts) {

@@ -49,6 +49,10 @@ public final class SharedLog {
         }
     }
 
+    public boolean isAttached(String part) {
+        return types.containsKey(part);
+    }
+
     /** Withdraws a part that the log does not have. */
     public void detach(String part) {
         types.remove(part);

@@ -185,7 +185,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         PartRunner runner = runners.running(command.part());
         if (runner == null) {
             throw new RejectionException(new Rejection(
-                    ErrorCode.PART_UNAVAILABLE,
+                    runners.isStarting(command.part()) ? ErrorCode.PART_STARTING : ErrorCode.PART_UNAVAILABLE,
                     "The request had no effect. " + runners.problemOf(command.part(), state)));
         } else if (command.value() instanceof CodecException unreadable) {
             throw new RejectionException(Rejection.of(String.valueOf(unreadable.getMessage())));

@@ -152,7 +152,7 @@ final class CommandProposer<Command, Event, State> {
             // Only its handler can show that a command needs the index. The leader retries its own commands anyway.
             boolean needsIndex = e.rejection().code() == ErrorCode.UNIQUE_UNAVAILABLE;
             if (!needsIndex || session == null || !postpone(queued)) {
-                reject(queued, e.rejection(), needsIndex || e.rejection().code() == ErrorCode.PART_UNAVAILABLE);
+                reject(queued, e.rejection(), needsIndex || e.rejection().code().isOfUnavailablePart());
             }
             return true;
         } catch (SlicesMovedException e) {

@@ -44,6 +44,7 @@ import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.behavior.StateReplacement;
 import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyedCommand;
@@ -335,6 +336,7 @@ class ArchitectureTest {
                             BehaviorSerializabilityCheck.class,
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,
+                            OverwriteCheck.class,
                             CommandRouter.class,
                             ProxyInput.GetLocalToken.class,
                             ProxyInput.LocalToken.class,

@@ -26,7 +26,7 @@ import org.uitto.kryo.internal.schema.RecordField;
 /**
  * Observes the records of one class that a replica reads. If the constructor changes a stored value, the data still needs that code: it is
  * reported as an old version, and the change is recorded in {@link ClassVersions}. If an earlier release has recorded such a change that
- * this one can no longer make, the data is refused. One per serializer and Kryo instance.
+ * this one can no longer make, or if the change is another each time, the data is refused. One per serializer and Kryo instance.
  */
 @SuppressWarnings("ReferenceEquality") // Schemas are interned, and a miss only repeats a lookup.
 final class MigrationObserver {
@@ -114,11 +114,57 @@ final class MigrationObserver {
         if (ClassVersions.mayMigrate(type)) {
             for (int i = 0; i < fields.length; i++) {
                 if (!hasValue(record, i, values[i])) {
+                    requireRepeatable(values, i);
                     kryo.readContext().reportOtherVersion(type);
                     recordChange(record, values, written, i);
                 }
             }
         }
+    }
+
+    /** A command that arrives directly has no listener for versions. Only the leader reads it, so it may get any value. */
+    private void requireRepeatable(Object[] values, int field) {
+        if (kryo.readContext().versionListener() == null) {
+            return;
+        }
+        SerializerBindings bindings = KryoCodec.of(kryo).bindings();
+        String name = type.getName() + "." + fields[field].name();
+        if (bindings.isUnchecked(name) || bindings.isUnchecked(type.getName())) {
+            return;
+        }
+        Optional<String> refusal = versions.repeatedReads()
+                .refusal(
+                        name,
+                        () -> constructor.apply(copiesOf(values)),
+                        (first, second) -> isSame(field, first, second, bindings));
+        if (refusal.isPresent()) {
+            throw new KryoException(refusal.get());
+        }
+    }
+
+    /** Equal hash tables may have other bytes, and their elements may lack {@code equals}. */
+    private boolean isSame(int field, Record first, Record second, SerializerBindings bindings) {
+        try {
+            Object expected = fields[field].getter().invoke(first);
+            return hasValue(second, field, expected)
+                    || bindings.checksum(new Object[] {expected})
+                            == bindings.checksum(
+                                    new Object[] {fields[field].getter().invoke(second)});
+        } catch (Throwable e) {
+            ApplicationExceptionPolicy.contain(e);
+            return true;
+        }
+    }
+
+    /** The constructor may modify a collection. */
+    private Object[] copiesOf(Object[] values) throws KryoSerializationException {
+        Object[] copies = new Object[values.length];
+        for (int i = 0; i < copies.length; i++) {
+            if (values[i] != null) {
+                copies[i] = KryoCodec.of(kryo).wake(serialized(values[i]));
+            }
+        }
+        return copies;
     }
 
     /** The constructor has changed a stored value, so a later release cannot tell which data needs that, unless it has another version. */
@@ -200,15 +246,13 @@ final class MigrationObserver {
     /** Constructs the record again without one value. If the constructor insists on that, it may use it. */
     @SuppressWarnings("NullAway") // A default may be null.
     private boolean dependsOn(Record record, int output, Object[] values, int input) {
-        Object[] others = new Object[fields.length];
+        Object[] others = values.clone();
+        others[input] = fields[input].absent();
         try {
-            for (int i = 0; i < others.length; i++) { // Copies, because the constructor may modify a collection.
-                others[i] = i == input || values[i] == null
-                        ? fields[i].absent()
-                        : KryoCodec.of(kryo).wake(serialized(values[i]));
-            }
             return !hasValue(
-                    constructor.apply(others), output, fields[output].getter().invoke(record));
+                    constructor.apply(copiesOf(others)),
+                    output,
+                    fields[output].getter().invoke(record));
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e);
             return true;

@@ -74,6 +74,9 @@ final class ReadPlanCache {
         }
         if (isOtherVersion) {
             context.reportOtherVersion(type);
+            if (latestSchema != null && latestSchema.version() > own.version() && context.versionListener() != null) {
+                registry.versions().highest().record(own.id(), latestSchema.version());
+            }
         }
         if (latestSchema != own) {
             requireMigration();

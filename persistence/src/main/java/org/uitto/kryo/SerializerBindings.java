@@ -3,12 +3,14 @@ package org.uitto.kryo;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
 import java.io.NotSerializableException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -235,8 +237,16 @@ public final class SerializerBindings {
         if (refusal.isPresent()) {
             throw new UnreadableBytesException(refusal.get(), null);
         }
-        Optional<String> unmigrated = migrations.compare(
-                value, bytes, stored, new Format(serializer, manifestOf(serializer, value)), writer, listener);
+        Format own = new Format(serializer, manifestOf(serializer, value));
+        if (listener != null
+                && JacksonMapper.isUsedBy(stored.serializer())
+                && (listener.comparesValues()
+                        || !own.equals(stored)
+                        || versions.repeatedReads().hasDiffered(subjectOf(manifest)))
+                && !Arrays.equals(bytes, writer.apply(value))) {
+            requireRepeatable(manifest, () -> fromBinary(serializerId, manifest, bytes));
+        }
+        Optional<String> unmigrated = migrations.compare(value, bytes, stored, own, writer, listener);
         if (unmigrated.isPresent()) {
             throw new UnreadableBytesException(
                     "An earlier release has migrated \"" + manifest + "\", but this one would not migrate its property "
@@ -244,6 +254,25 @@ public final class SerializerBindings {
                             + ". Restore its JacksonMigration in pekko.serialization.jackson.migrations; see docs/reference/class-changes.md",
                     null);
         }
+    }
+
+    /** Refuses stored Jackson data, which its class changes, if that has another result each time. */
+    void requireRepeatable(String manifest, Callable<Object> read) throws UnreadableBytesException {
+        Optional<String> refusal = versions.repeatedReads().refusal(subjectOf(manifest), read, this::isSame);
+        if (refusal.isPresent()) {
+            throw new UnreadableBytesException(refusal.get(), null);
+        }
+    }
+
+    private static String subjectOf(String manifest) {
+        return "a property of \"" + manifest + "\"";
+    }
+
+    private boolean isSame(Object first, Object second) {
+        Serializer serializer = Objects.requireNonNull(delegateFor(first));
+        return isUnchecked(first.getClass().getName())
+                || checksum(first) == checksum(second)
+                || Arrays.equals(toBinary(serializer, first), toBinary(serializer, second));
     }
 
     JacksonVersionCheck versionCheck() {

@@ -157,6 +157,7 @@ public final class StoredValue {
         RestingValue current;
         try {
             current = codec.rest(value(codec, differences));
+            requireRepeatable(of(current), codec);
         } catch (KryoSerializationException e) {
             unreadable.accept(className(codec) + ": " + e.getMessage());
             kept.addAll(namesIn(differences, codec));
@@ -180,17 +181,26 @@ public final class StoredValue {
     }
 
     /** Reports a value that another serializer now writes with other fields, but with the same manifest. */
-    private void reportHiddenChange(StoredValue current, UittoKryo kryo) {
+    private void reportHiddenChange(StoredValue current, UittoKryo kryo) throws UnreadableBytesException {
         KryoCodec codec = kryo.codec();
         VersionListener<Omission> listener = kryo.readContext().versionListener();
         if (codec != null
                 && listener != null
                 && !equals(current)
                 && className(codec).equals(current.className(codec))) {
+            requireRepeatable(current, codec);
             Change change = changeTo(current, codec);
             if (change != Change.NONE) {
                 listener.onOtherVersion(className(codec), change == Change.LOSS);
             }
+        }
+    }
+
+    /** Checks a Jackson value that is now written as {@code current}. {@link MigrationObserver} does that for Kryo's records. */
+    private void requireRepeatable(StoredValue current, KryoCodec codec) throws UnreadableBytesException {
+        if (!equals(current)
+                && DelegatingSerializer.propertiesOf(bytes, codec.bindings()).isPresent()) {
+            codec.bindings().requireRepeatable(className(codec), () -> value(codec, omission -> {}));
         }
     }
 
@@ -241,6 +251,11 @@ public final class StoredValue {
 
     private List<String> namesIn(VersionDifferences<Omission> differences, KryoCodec codec) {
         return differences.classNames().isEmpty() ? List.of(className(codec)) : differences.classNames();
+    }
+
+    /** Returns the schemas of the classes that wrote it. */
+    public ClassShapes shapes() {
+        return shapes;
     }
 
     /** Returns the serialized size, without the schemas. */

@@ -12,6 +12,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -387,6 +390,59 @@ final class MigrationObserverTest {
         assertEquals(new Added(0, 500), read(newer, older), "As an event");
         assertEquals(new Announced(0, 500), newer.value(announced, asState));
         assertEquals(new Added(5, 1), read(StoredValue.of(announced.rest(new Announced(5, 1))), older));
+    }
+
+    record Stamped(int euros, long cents) {
+        Stamped {
+            cents = cents == 0 ? System.currentTimeMillis() : cents;
+        }
+    }
+
+    record Identified(int euros, UUID id) {
+        Identified {
+            id = id == null ? UUID.randomUUID() : id;
+        }
+    }
+
+    record LazilyIdentified(int euros, UUID id) {
+        @Override
+        public UUID id() {
+            return id == null ? UUID.randomUUID() : id;
+        }
+    }
+
+    record Counting(int euros, Set<Counter> counters) {
+        Counting {
+            counters = counters == null
+                    ? new HashSet<>(
+                            IntStream.range(0, 20).mapToObj(Counter::new).toList())
+                    : counters;
+        }
+    }
+
+    @Test
+    void aConstructorThatGivesStoredDataAnotherValueEachTimeIsRefused() throws Exception {
+        StoredValue lacking = StoredValue.of(release(Euros.class).rest(new Euros(5)));
+        KryoCodec added = release(Added.class);
+        KryoCodec stamping = release(Stamped.class);
+
+        assertRefused(lacking, stamping, "two values for " + Stamped.class.getName() + ".cents");
+        assertRefused(StoredValue.of(added.rest(List.of(new Added(5, 0)))), stamping, "two values");
+        assertRefused(lacking, release(Identified.class), "two values");
+        assertRefused(lacking, release(LazilyIdentified.class), "two values");
+        assertEquals(new Stamped(5, 7), read(StoredValue.of(added.rest(new Added(5, 7))), stamping));
+        assertEquals(5, ((Stamped) lacking.value(stamping)).euros(), "As a command");
+    }
+
+    @Test
+    void aDefaultWhoseBytesVaryIsAccepted() throws Exception {
+        StoredValue lacking = StoredValue.of(release(Euros.class).rest(new Euros(5)));
+
+        assertEquals(
+                20,
+                ((Counting) read(lacking, release(Counting.class, Counter.class)))
+                        .counters()
+                        .size());
     }
 
     interface Place {}

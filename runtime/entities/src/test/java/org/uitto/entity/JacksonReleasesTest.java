@@ -127,6 +127,26 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
         assertEquals("Account[amount=" + cents + "]", readFromCanary());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConstructorThatFillsInTheTimeStopsTheRollout(boolean isInSnapshot) {
+        storesStates = !isInSnapshot;
+        startWithCredit();
+        if (isInSnapshot) {
+            operations()
+                    .takeSnapshot(KEY.group(), cluster.contact("c"), TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+        }
+        String filling = "record Account(long credit, long since) { Account { since = since == 0 ? %s : since; } }";
+
+        deploy("c", filling.formatted("System.currentTimeMillis()"));
+        waitAtMost(TIMEOUT).until(() -> reasons().toString(), text -> text.contains("gives two values"));
+
+        deploy("c", filling.formatted("7"));
+        assertEquals("Account[credit=500, since=7]", readFromCanary());
+    }
+
     @Test
     void aRollbackToAReleaseWithoutAMigrationStopsAtItsFirstNode() {
         startWithCredit();

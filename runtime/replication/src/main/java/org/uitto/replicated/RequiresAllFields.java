@@ -6,8 +6,10 @@ package org.uitto.replicated;
  *
  * <ul>
  *   <li>if the caller has sent a value in an unknown field;
- *   <li>if the caller's release has removed a field that the leader's class has, and does not list in {@code @Removed}; or
- *   <li>if the command would change an existing entity or a single actor, and the leader has skipped any stored value of its group.
+ *   <li>if the caller's release has removed a field that the leader's class has, and does not list in {@code @Removed};
+ *   <li>if a class in the command has a lower {@link org.uitto.kryo.SchemaVersion} than the leader's, or than data that the leader knows of; or
+ *   <li>if the command would change an existing entity or a single actor, and the leader has skipped any stored value of its group, or would
+ *       itself write such a lower version.
  * </ul>
  *
  * <p>The last rule applies to every command of a {@code DurableStateBehavior}, also without this interface. A field that the leader declares as {@link org.uitto.kryo.Removed} is not unknown.
@@ -18,5 +20,10 @@ public interface RequiresAllFields {
     /** Returns true to omit the second rule, because the command overwrites nothing, or its handler checks what it overwrites. */
     default boolean mayLackRemovedFields() {
         return false;
+    }
+
+    /** Returns false to omit the third rule, because the command only creates an entity. */
+    default boolean overwritesValues() {
+        return true;
     }
 }

@@ -3,6 +3,7 @@ package org.uitto.entity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.NotebookCluster.CLIENT;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.entity.Notebook.Lines;
 import org.uitto.log.NodeId;
@@ -375,6 +377,8 @@ class UniqueKeysTest {
     /** Elects a node, and ends the time for which commands would wait for its pass. */
     private void electWithoutWaiting(NodeId node) {
         elect(node);
+        // A simulated release has another system name, so its leader may not know the client's session.
+        cluster.join(send("without a key", "").exceptionally(lostSession -> 0));
         write("without a key", "");
         cluster.world().node(node).clock().jump(Duration.ofSeconds(3).toNanos());
     }
@@ -511,6 +515,107 @@ class UniqueKeysTest {
         assertEquals(1, cluster.join(cluster.client().rebuild().run()).changedCount());
 
         assertEquals(List.of("a", ""), List.of(ownerOf("x"), ownerOf("z")));
+    }
+
+    /** Its function throws for the entities whose first line is "old". */
+    private static Unique<Lines> failingForOld(int version) {
+        return Unique.of(Notebook.KEY, "last", version, lines -> {
+            if (lines.all().get(0).equals("old")) {
+                throw new IllegalStateException("an old notebook");
+            }
+            return LAST.keyOf(lines);
+        });
+    }
+
+    private List<String> reasonsOf(NodeId node) {
+        return cluster.join(cluster.processOf(node)
+                        .orElseThrow()
+                        .raft()
+                        .operations()
+                        .readiness(TIMEOUT))
+                .reasons();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFunctionThatStartsToThrowFreesNoKey(boolean isOnDisk) {
+        start(isOnDisk, LAST);
+        write("a", "old");
+        write("a", "x");
+        write("b", "y");
+
+        deploy(failingForOld(1));
+
+        assertFails(UniqueUnavailable.class, "an old notebook", send("a", "x"));
+        assertFails(UniqueUnavailable.class, "an old notebook", send("a", "y"));
+        assertDuplicate(send("stranger", "x"));
+        assertEquals(2, write("b", "z"));
+        cluster.settle();
+        assertTrue(status().text().contains("stored entity \"a\""), status()::text);
+        cluster.nodes().forEach(node -> assertEquals(List.of(), reasonsOf(node), "All nodes share the fault"));
+
+        cluster.join(repair("a", "x"));
+        cluster.settle();
+        cluster.nodes()
+                .forEach(node -> assertEquals(
+                        Optional.empty(), cluster.statusOf(node).views().get(0).problem()));
+        assertEquals("a", ownerOf("x"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1, false", "true, 1, true", "true, 2, false", "false, 2, true"})
+    void aFunctionThatThrowsForAStoredEntityKeepsItsCanaryUnready(
+            boolean isOnDisk, int version, boolean takesSnapshot) {
+        start(isOnDisk, LAST);
+        create(300, i -> "x" + i);
+        write("a", "old");
+        if (takesSnapshot) {
+            cluster.snapshot();
+        }
+        NodeId canary = cluster.follower();
+        cluster.constraints.put(canary, new Unique<?>[] {failingForOld(version)});
+
+        cluster.restart(canary);
+        for (int i = 0; i < 100; i++) {
+            cluster.world().runFor(Duration.ofMillis(20));
+            assertNotEquals(List.of(), reasonsOf(canary));
+        }
+
+        String reasons = reasonsOf(canary).toString();
+        assertTrue(reasons.contains("stored entity \"a\"") && reasons.contains("an old notebook"), reasons);
+        cluster.constraints.put(canary, new Unique<?>[] {LAST});
+        restartUntilReady(canary);
+    }
+
+    @Test
+    void aLeaderWhoseFunctionThrowsHandsOverToOneThatCanChangeTheEntity() {
+        start(false, LAST);
+        write("a", "old");
+        NodeId canary = cluster.follower();
+        cluster.release("second", List.of(canary));
+        restartWith(canary, failingForOld(1));
+
+        elect(canary);
+        cluster.settle();
+
+        assertNotEquals(canary, cluster.leader());
+        assertEquals(2, write("a", "x"));
+    }
+
+    @Test
+    void aHigherVersionWhoseFunctionThrowsGivesNoKeyAway() {
+        start(false, LAST);
+        write("a", "old");
+        write("a", "x");
+        write("b", "y");
+
+        deploy(failingForOld(2));
+
+        assertFails(UniqueUnavailable.class, "its new function throws", send("stranger", "x"));
+        assertEquals(2, write("b", "y"));
+        cluster.join(repair("a", "x"));
+        assertDuplicate(send("stranger", "x"));
+        assertEquals(1, write("stranger", "z"));
     }
 
     @Test

@@ -48,6 +48,8 @@ public final class ClassVersions {
     private final LocalClasses registry;
     private final FieldRemovals removals;
     private final ClassFacts facts = new ClassFacts();
+    private final RepeatedReads repeatedReads = new RepeatedReads();
+    private final HighestVersions highest;
     private final VersionExchange exchange = new VersionExchange(this);
     private final Set<String> observedInputs = ConcurrentHashMap.newKeySet();
     private final Set<Reading> rolledBack = ConcurrentHashMap.newKeySet();
@@ -84,6 +86,15 @@ public final class ClassVersions {
     public ClassVersions(LocalClasses registry) {
         this.registry = registry;
         this.removals = new FieldRemovals(this, registry);
+        this.highest = new HighestVersions(facts, registry);
+    }
+
+    public RepeatedReads repeatedReads() {
+        return repeatedReads;
+    }
+
+    public HighestVersions highest() {
+        return highest;
     }
 
     public FieldRemovals removals() {

@@ -53,7 +53,7 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
 
     /** Returns the version that the class has declared; 1 by default. */
     public int version() {
-        return numberAfter(VERSION);
+        return removed.isEmpty() ? 1 : numberAfter(VERSION);
     }
 
     /** Returns the oldest version that the class reads; 1 by default. */

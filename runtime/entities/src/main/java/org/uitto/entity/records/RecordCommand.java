@@ -24,6 +24,11 @@ public sealed interface RecordCommand<T> extends KryoSerializable
         public boolean mayLackRemovedFields() {
             return true;
         }
+
+        @Override
+        public boolean overwritesValues() {
+            return false;
+        }
     }
 
     /** Reads the value. */

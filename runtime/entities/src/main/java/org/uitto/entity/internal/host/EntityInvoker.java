@@ -16,12 +16,14 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.entity.internal.timers.TimerOwner;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.KeyedCall;
@@ -40,6 +42,8 @@ final class EntityInvoker<Command> {
     /** The data that the store has skipped since the replica last asked. */
     private final VersionDifferences<Omission> differences;
 
+    private final OverwriteCheck overwrites;
+
     /** Null unless this node leads. */
     private @Nullable ActivationHandler<Command> activations;
 
@@ -54,6 +58,7 @@ final class EntityInvoker<Command> {
         this.events = events;
         this.groupCount = groupCount;
         this.differences = differences;
+        this.overwrites = new OverwriteCheck(KryoCodec.get(context.system()));
 
         this.roundTrips =
                 new EventAndStateRoundTripCheck(context.system(), true, context.checks(), context.protocolVersion());
@@ -98,6 +103,19 @@ final class EntityInvoker<Command> {
         if (differences.hasOmissions() || !context.isStateTrusted().getAsBoolean()) {
             throw context.incompleteState("Entity " + id + " of " + key.name());
         }
+    }
+
+    private void requireHighestVersions(
+            String id, Object message, ActivationHandler.Source source, List<AppliedEvent<Object>> events) {
+        boolean isAdmitted = source == ActivationHandler.Source.CLIENT || source == ActivationHandler.Source.STASH;
+        overwrites
+                .refusalOfWrite(
+                        message,
+                        isAdmitted,
+                        events.stream().map(applied -> applied.event().event()))
+                .ifPresent(refusal -> {
+                    throw context.outdatedVersion("Entity " + id + " of " + key.name(), refusal);
+                });
     }
 
     /** The handling of one command by one entity. */
@@ -183,6 +201,7 @@ final class EntityInvoker<Command> {
                             || (instance.runner().isDurableState()
                                     && !own.events().get(0).endsLife()))) {
                 requireCompleteState(id);
+                requireHighestVersions(id, message, source, own.events());
             }
             if (stashable instanceof FiredTimer timer) {
                 times = timer.recordIn(times, own.has(Step.Control.STASH) && context.hasFifthVersion());

@@ -167,9 +167,22 @@ final class Declarations {
     @Nullable
     String gapForWrite(EntityTable table, @Nullable Constraint stored) {
         String gap = gap(table, stored);
-        return gap == null && stored != null && isUnconfirmed(stored)
-                ? "is being checked after a restart or a new release. Retry later"
-                : gap;
+        if (gap != null || stored == null) {
+            return gap;
+        } else if (isUnconfirmed(stored)) {
+            return "is being checked after a restart or a new release. Retry later";
+        }
+        int count = stored.count(IndexedKey.Kind.FUNCTION_FAILED);
+        return count > 0 && replacesAnother(storedIn(table), stored)
+                ? "lacks the keys of entities for which its new function throws (" + count
+                        + "). Correct the function, or these entities; " + listedBy()
+                : null;
+    }
+
+    /** Returns whether the entities may have had keys in another version of a constraint. */
+    static boolean replacesAnother(List<Constraint> stored, Constraint constraint) {
+        return stored.stream()
+                .anyMatch(each -> each.name().equals(constraint.name()) && each.version() != constraint.version());
     }
 
     String listedBy() {

@@ -19,7 +19,8 @@ import org.uitto.replicated.internal.effect.Decision;
 
 /**
  * Compares the committed index with this process's functions while it is a follower, so that it can accept keys as soon as it leads. It scans all
- * entities once, and then compares those that other leaders change. It writes nothing. Belongs to the replica's thread.
+ * entities once, and then compares those that other leaders change. It also finds those for which a function throws, even if its constraint has no index yet.
+ * It writes nothing. Belongs to the replica's thread.
  */
 final class IndexCheck {
     private static final int PAGE_SIZE = 200;
@@ -34,6 +35,7 @@ final class IndexCheck {
     private final Declarations declarations;
     private final UniqueKeys.States states;
     private final EntityStore store;
+    private final FunctionFailures failures = new FunctionFailures();
 
     /** All entities before {@link #nextPage} have the stored keys, except perhaps these. */
     private final Set<String> pending = new LinkedHashSet<>();
@@ -48,8 +50,12 @@ final class IndexCheck {
     private @Nullable EntityTable committed;
 
     private @Nullable Consumer<Boolean> onResult;
+    private boolean hasStarted;
     private boolean hasDifference;
-    private boolean isLeader;
+
+    /** Whether the last page of the scan is listed, but not examined yet. */
+    private boolean isFinishingScan;
+
     private boolean isRunning;
 
     IndexCheck(Declarations declarations, UniqueKeys.States states, EntityStore store) {
@@ -59,10 +65,20 @@ final class IndexCheck {
     }
 
     boolean isScanning() {
-        return isTracking() && nextPage != null && !isLeader;
+        return hasStarted && (nextPage != null || isFinishingScan);
     }
 
-    private boolean isTracking() {
+    /** Describes a stored entity for which the function throws. */
+    Optional<String> failureOf(Unique<?> constraint) {
+        return failures.describe(constraint);
+    }
+
+    /** Takes an entity whose keys this leader has computed. */
+    void onCorrected(String id) {
+        failures.remove(id);
+    }
+
+    private boolean isComparing() {
         return !revisions.isEmpty() && !hasDifference;
     }
 
@@ -73,11 +89,14 @@ final class IndexCheck {
         pending.clear();
         nextPage = FIRST_PAGE;
         hasDifference = false;
+        hasStarted = false;
+        isFinishingScan = false;
+        failures.clear();
     }
 
     void onApplied(EntityEvent event) {
         committed = null;
-        if (isTracking() && pending.add(event.entityId()) && pending.size() > MAX_PENDING) {
+        if (hasStarted && pending.add(event.entityId()) && pending.size() > MAX_PENDING) {
             reset();
         }
     }
@@ -87,10 +106,11 @@ final class IndexCheck {
             return;
         }
         List<Long> current = revisionsIn(table);
-        if (!current.equals(revisions)) {
+        if (!current.equals(revisions) || (nextPage == null && failures.needsScan())) {
             reset();
             revisions = current;
         }
+        hasStarted = true;
         committed = table;
         proceed();
     }
@@ -111,12 +131,10 @@ final class IndexCheck {
 
     /** Notifies {@code listener} whether all keys are known to be equal: after the next {@link #onCommitted}, once the last changes of the former leader are compared. */
     void onElected(Consumer<Boolean> listener) {
-        isLeader = true;
         onResult = listener;
     }
 
     void onLeadershipLost() {
-        isLeader = false;
         onResult = null;
         if (hasDifference) {
             reset(); // This leader may have corrected it.
@@ -124,28 +142,23 @@ final class IndexCheck {
     }
 
     private void proceed() {
-        boolean isDue = onResult != null
-                ? nextPage == null && !pending.isEmpty()
-                : nextPage != null || pending.size() >= PAGE_SIZE;
-        if (isTracking() && isDue) {
-            if (!isRunning) {
-                isRunning = true;
-                Objects.requireNonNull(declarations.context.storage())
-                        .replica()
-                        .execute(() ->
-                                step(pending.stream().limit(MAX_BATCH_SIZE).toList()));
-            }
-        } else if (onResult != null) {
+        if (onResult != null && !(isComparing() && nextPage == null && !pending.isEmpty())) {
             Consumer<Boolean> listener = onResult;
             onResult = null;
-            listener.accept(!hasDifference && nextPage == null);
+            listener.accept(isComparing() && nextPage == null);
+        }
+        if (!isRunning && (isScanning() || !pending.isEmpty())) {
+            isRunning = true;
+            Objects.requireNonNull(declarations.context.storage())
+                    .replica()
+                    .execute(() -> step(pending.stream().limit(MAX_BATCH_SIZE).toList()));
         }
     }
 
     /** Compares some entities, and lists the next. */
     private void step(List<String> ids) {
         EntityTable table = committed;
-        if (table == null || !isTracking()) {
+        if (table == null) {
             isRunning = false;
             return;
         }
@@ -160,8 +173,9 @@ final class IndexCheck {
             }
         }
         IndexUpdate index = new IndexUpdate(table.rows(), declarations.storedIn(table));
-        hasDifference = ids.stream().anyMatch(id -> differs(table, index, id));
+        ids.forEach(id -> examine(table, index, id));
         ids.forEach(pending::remove);
+        isFinishingScan = query != null || (isFinishingScan && ids.size() == MAX_BATCH_SIZE);
         if (query != null) {
             EntityPage page = table.page(query);
             pending.addAll(page.entityIds());
@@ -173,20 +187,24 @@ final class IndexCheck {
         proceed();
     }
 
-    /** Returns whether the {@link Indexer} would change a key of the entity. */
-    private boolean differs(EntityTable table, IndexUpdate index, String id) {
+    /** Notes whether the {@link Indexer} would change a key of the entity, and whether a function throws for it. */
+    private void examine(EntityTable table, IndexUpdate index, String id) {
         KeyFunctions functions = new KeyFunctions(states, id, table.find(declarations.type.sliceOf(id), id));
         @Nullable IndexedKey[] stored = index.keysOf(id);
-        for (int number = 0; number < stored.length; number++) {
-            Constraint constraint = index.constraints.get(number);
-            Unique<?> declared = declarations.find(constraint.name(), constraint.version());
-            if (constraint.isActive() && declared != null) {
-                IndexedKey key = constraint.keyToStore(stored[number], functions.keyIn(declared));
-                if (!Objects.equals(key, stored[number])) {
-                    return true;
-                }
+        failures.remove(id);
+        for (Unique<?> declared : declarations.all) {
+            int number = Declarations.numberOf(index.constraints, declared.name(), declared.version());
+            Constraint constraint = number < 0 ? Constraint.inactive(declared) : index.constraints.get(number);
+            IndexedKey old = constraint.isActive() ? stored[number] : null;
+            IndexedKey key = functions.keyIn(declared);
+            hasDifference |=
+                    isComparing() && constraint.isActive() && !Objects.equals(constraint.keyToStore(old, key), old);
+            // An entity that has never had a key is no fault of this release.
+            boolean isListed = IndexedKey.FUNCTION_FAILED.equals(old)
+                    && !Declarations.replacesAnother(index.constraints, constraint);
+            if (IndexedKey.FUNCTION_FAILED.equals(key) && !isListed) {
+                failures.add(declared, id, functions.error);
             }
         }
-        return false;
     }
 }

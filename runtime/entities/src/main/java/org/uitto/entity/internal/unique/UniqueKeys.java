@@ -101,6 +101,7 @@ public final class UniqueKeys {
             requireDeclared(constraints);
         }
         KeyFunctions functions = new KeyFunctions(states, id, record);
+        boolean areAllKnown = true;
         for (Unique<?> declared : declarations.all) {
             int number = Declarations.numberOf(constraints, declared.name(), declared.version());
             Constraint active = number >= 0 && constraints.get(number).isActive() ? constraints.get(number) : null;
@@ -108,11 +109,13 @@ public final class UniqueKeys {
             // A stored key of another function says nothing about the entity's former key.
             boolean isTrusted = active != null && !active.isBuilding() && !declarations.isUnconfirmed(active);
             if (checks && key != null && (!isTrusted || !key.equals(stored[number]))) {
-                requireCheckable(before, id, declared, active, key, functions.error);
+                boolean wasKnown = active != null && active.isKnown(stored[number]);
+                requireCheckable(before, id, declared, active, key, wasKnown, functions.error);
             }
             if (active != null) {
-                keys[number] = key;
+                keys[number] = active.keyToStore(stored[number], key);
             }
+            areAllKnown &= !IndexedKey.isUnknown(key);
         }
         for (int number : update.replace(id, stored, keys)) {
             Constraint shared = constraints.get(number);
@@ -122,6 +125,9 @@ public final class UniqueKeys {
                         shared.name(),
                         "of " + declarations.type.name() + ": another entity has this key. Nothing was persisted."));
             }
+        }
+        if (areAllKnown) {
+            check.onCorrected(id);
         }
         return update;
     }
@@ -135,13 +141,18 @@ public final class UniqueKeys {
         }
     }
 
-    /** A command that leaves the key as it was is always accepted, even if the index does not have that key yet. */
+    /**
+     * A command that leaves the key as it was is always accepted, even if the index does not have that key yet.
+     *
+     * @param wasKnown whether an earlier function has computed the entity's key, or that it has none
+     */
     private void requireCheckable(
             EntityTable before,
             String id,
             Unique<?> declared,
             @Nullable Constraint active,
             IndexedKey key,
+            boolean wasKnown,
             String error) {
         String gap = declarations.gapForWrite(before, active);
         boolean isKnown = key.kind() == IndexedKey.Kind.KEY;
@@ -153,12 +164,31 @@ public final class UniqueKeys {
             throw new RejectionException(Rejection.of("Nothing was persisted, because " + declared
                     + " cannot compute the new key of entity \"" + id + "\": " + error
                     + ". Correct the command, or the constraint's function."));
-        } else if (gap != null && !key.equals(earlier) && !IndexedKey.UNREADABLE.equals(earlier)) {
+        } else if (!isKnown
+                && wasKnown) { // Whether the command changes the key is unknown, so the index could neither keep nor
+            // free it.
+            declarations.context.onIncompleteState().run();
+            throw new RejectionException(declarations.unavailable(
+                    declared.name(),
+                    declared.version(),
+                    "cannot compute the key of stored entity \"" + id + "\", which was therefore not changed: " + error
+                            + ". Correct its function"));
+        } else if (gap != null && !key.equals(earlier) && !correctsEntity(earlier, active)) {
             if (indexer != null) {
                 indexer.onKeyRefused(id);
             }
             throw new RejectionException(declarations.unavailable(declared.name(), declared.version(), gap));
         }
+    }
+
+    /** An entity whose key is missing from a finished index must be able to get one. */
+    private boolean correctsEntity(@Nullable IndexedKey earlier, @Nullable Constraint active) {
+        return IndexedKey.UNREADABLE.equals(earlier)
+                || (IndexedKey.FUNCTION_FAILED.equals(earlier)
+                        && active != null
+                        && active.isFinished()
+                        && active.count(IndexedKey.Kind.UNREADABLE) == 0
+                        && !declarations.isUnconfirmed(active));
     }
 
     private @Nullable IndexedKey keyBefore(EntityTable before, String id, Unique<?> declared) {

@@ -205,7 +205,10 @@ public final class UniqueRequests {
         for (Constraint each : listed) {
             String ofRelease = declarations.lacks(each) && !declarations.mayRemove(each)
                     ? declarations.undeclared(each)
-                    : obstacle;
+                    : Optional.ofNullable(obstacle)
+                            .or(() -> Optional.ofNullable(declarations.find(each.name(), each.version()))
+                                    .flatMap(check::failureOf))
+                            .orElse(null);
             ViewStatus status = new ViewStatus(
                     declarations.type.name(),
                     ViewStatus.UNIQUE_PREFIX + each.name(),

@@ -32,6 +32,12 @@ public final class CommandFieldCheck implements MessageListener<Omission>, Remov
                         && KeyedCommand.unwrap(command) instanceof RequiresAllFields strict
                 ? check.refusalOf(strict)
                 : null;
+        OverwriteCheck overwrites = new OverwriteCheck(codec);
+        if (refusal == null && overwrites.appliesTo(stored.shapes())) {
+            refusal = overwrites
+                    .admitStored(KeyedCommand.unwrap(command), stored.shapes())
+                    .orElse(null);
+        }
         if (refusal != null) {
             throw new NotSerializableException(refusal);
         }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.MemoryLimitAware;
 import org.uitto.replicated.PersistentBehavior;
@@ -15,6 +16,7 @@ import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.memory.GrowthCheck;
@@ -31,6 +33,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
     private final GrowthCheck growth;
     private final CodeChecksum code;
     private final boolean isDurableState;
+    private final OverwriteCheck overwrites;
 
     ActorStateMachine(ReplicatedBehavior<Command, Event, State> own, StateMachineContext context) {
         if (own instanceof ProtocolVersionAware aware) {
@@ -41,6 +44,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         }
         this.system = context.system();
         this.context = context;
+        this.overwrites = new OverwriteCheck(KryoCodec.get(context.system()));
 
         this.guard = context.changes() == null ? MutableStateCopier.sampling(system) : MutableStateCopier.exact(system);
         guard.reportTo(context.changes());
@@ -69,10 +73,8 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         List<Event> events = decision.events();
         State after = decision.state();
         if (!events.isEmpty()) {
-            if ((isDurableState || command instanceof RequiresAllFields)
-                    && !context.isStateTrusted().getAsBoolean()) {
-                throw context.incompleteState(
-                        "The state of " + behavior.getClass().getName());
+            if (isDurableState || command instanceof RequiresAllFields) {
+                requireSafeOverwrite(command, events);
             }
             roundTrips.require(events, after);
             decision = decision.withGrowth(() -> growth.growth(state, events, after));
@@ -80,6 +82,19 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         return behavior instanceof PersistentBehavior && Decisions.actsAfterCommit(decision, command)
                 ? decision.withBarrier(() -> {})
                 : decision;
+    }
+
+    private void requireSafeOverwrite(Command command, List<Event> events) {
+        if (!context.isStateTrusted().getAsBoolean()) {
+            throw context.incompleteState(subject());
+        }
+        overwrites.refusalOfWrite(command, true, events.stream()).ifPresent(refusal -> {
+            throw context.outdatedVersion(subject(), refusal);
+        });
+    }
+
+    private String subject() {
+        return "The state of " + behavior.getClass().getName();
     }
 
     @Override

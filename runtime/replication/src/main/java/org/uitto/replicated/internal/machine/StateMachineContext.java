@@ -13,6 +13,7 @@ import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.codec.CommandFieldCheck;
+import org.uitto.replicated.internal.codec.OverwriteCheck;
 
 /**
  * The services that a replica provides to its {@link StateMachine}.
@@ -62,6 +63,12 @@ public record StateMachineContext(
                 subject
                         + " was not changed, because that could lose values: the leader's release lacks a stored field, which its log names, or its state has diverged."
                         + " During a rolling update, retry the command. Otherwise deploy a release that has the field, or declares it as @Removed; see docs/reference/releases.md.");
+    }
+
+    /** Returns the rejection of a write to {@code subject} that {@link OverwriteCheck#refusalOfWrite} refuses. */
+    public TemporaryRejectionException outdatedVersion(String subject, String refusal) {
+        onIncompleteState.run();
+        return new TemporaryRejectionException(subject + " was not changed, because " + refusal);
     }
 
     /** Reads a stored command in order to handle it. Also fails if that would violate {@code RequiresAllFields}. */

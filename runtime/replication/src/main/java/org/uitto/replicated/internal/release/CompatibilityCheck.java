@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.release.FieldRemovals;
+import org.uitto.kryo.internal.release.HighestVersions;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReleaseStatus;
@@ -16,6 +17,7 @@ import org.uitto.replicated.internal.machine.UnreadableValues;
 final class CompatibilityCheck {
     private final ReleaseChecks<?> checks;
     private boolean hasLogged;
+    private boolean hasRejectedWrite;
     private boolean knowsProtocolVersion;
     private UnreadableValues causeOfHalt = UnreadableValues.NONE;
 
@@ -42,6 +44,10 @@ final class CompatibilityCheck {
         causeOfHalt = new UnreadableValues(1, List.of());
     }
 
+    void onRejectedWrite() {
+        hasRejectedWrite = true;
+    }
+
     UnreadableValues unreadable() {
         return checks.applied
                 .storeVersions()
@@ -57,13 +63,27 @@ final class CompatibilityCheck {
 
     private UnreadableValues restrictions() {
         List<String> migrations = checks.versions.skippedMigrations();
-        UnreadableValues all =
-                checks.constraints().unenforceable().plus(new UnreadableValues(migrations.size(), migrations));
+        UnreadableValues all = checks.constraints()
+                .unenforceable()
+                .plus(new UnreadableValues(migrations.size(), migrations))
+                .plus(outdatedClasses());
         return checks.definition.logsStates() && skipsData() && !servesNothing()
                 ? all.plus("The release lacks "
                         + (checks.applied.skipped().isEmpty() ? "a stored field" : checks.applied.skipped())
                         + ", so it rejects updates. Restore the field, or give up its values with @Removed.")
                 : all;
+    }
+
+    /** The versions are known for the whole process, so only those count that this state machine has met. */
+    private UnreadableValues outdatedClasses() {
+        KryoCodec kryo = KryoCodec.get(checks.setup.actor().getSystem());
+        HighestVersions highest = kryo.versions().highest();
+        List<String> errors = highest.outdated().stream()
+                .filter(id -> hasRejectedWrite
+                        || (checks.definition.logsStates() && checks.versions.hasReadOtherVersion(kryo.nameOf(id))))
+                .map(id -> "The release rejects updates, because it " + highest.describe(id, highest.ownVersionOf(id)))
+                .toList();
+        return new UnreadableValues(errors.size(), errors);
     }
 
     private boolean skipsData() {

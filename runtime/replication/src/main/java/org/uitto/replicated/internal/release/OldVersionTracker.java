@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.release;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,9 @@ final class OldVersionTracker implements VersionObserver {
     /** For each class, the lowest index of a snapshot that has no old state of it. */
     private final Map<String, Long> replacedAtIndex = new HashMap<>();
 
+    /** The classes of which the replica has read another version since it started. */
+    private final Set<String> otherVersions = new HashSet<>();
+
     private @Nullable StoredValueCheck running;
     private @Nullable StoredValueCheck finished;
     private long restoredIndex;
@@ -96,12 +100,14 @@ final class OldVersionTracker implements VersionObserver {
         hasAppliedOtherEvents = true;
         events.add(className, index);
         applied.classes().add(className);
+        otherVersions.add(className);
     }
 
     @Override
     public void onOtherStateVersion(String className, boolean isNewer) {
         hasNewerData |= isNewer; // A snapshot of this node might lack data.
         applied.classes().add(className);
+        otherVersions.add(className);
         replacedAtIndex.put(className, Math.max(applied.index(), Math.max(restoredIndex, snapshots.latestIndex()) + 1));
     }
 
@@ -196,6 +202,11 @@ final class OldVersionTracker implements VersionObserver {
     /** Describes the removals in a rollout that may hide a skipped migration. The older members can still store values that these would refuse. */
     List<String> skippedMigrations() {
         return skippedMigrations;
+    }
+
+    boolean hasReadOtherVersion(String className) {
+        return otherVersions.contains(className)
+                || applied.storeVersions().onDisk().contains(className);
     }
 
     /** Returns the stashed commands and messages that the latest check could not read. */

@@ -98,9 +98,11 @@ public final class ReleaseChecks<State> {
         outdatedLeader.onLeading(term);
     }
 
-    /** Called after a write was rejected because it would lose skipped fields. */
+    /** Called after a write was rejected because this release cannot make it safely. */
     public void onRejectedWrite() {
         outdatedLeader.onRejectedWrite();
+        compatibility.onRejectedWrite();
+        handover.startRoundUnlessRunning();
     }
 
     public void onRaftStatus(GroupStatus status) {

@@ -31,6 +31,12 @@ final class ReleaseHandover {
         }
     }
 
+    void startRoundUnlessRunning() {
+        if (!isRoundDue && !isScheduled) {
+            startRound();
+        }
+    }
+
     /** Called only on a leader. */
     void onRaftStatus(GroupStatus status) {
         if (!isRoundDue) {

@@ -1,15 +1,19 @@
 package org.uitto.replicated.internal.replica;
 
 import com.esotericsoftware.kryo.io.Input;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.KeyedCommand;
@@ -30,6 +34,7 @@ import org.uitto.replicated.internal.tracing.CommandTracing;
 /** Passes the commands of a batch, local or serialized, to the {@link LeaderTermState} in order. */
 final class CommandBatchHandler<Command, Event, State> {
     private final ValueCodec codec;
+    private final OverwriteCheck overwrites;
     private final GroupId group;
     private final NodeId self;
     private final CommandTracing tracing;
@@ -44,6 +49,7 @@ final class CommandBatchHandler<Command, Event, State> {
     CommandBatchHandler(
             ValueCodec codec, GroupId group, NodeId self, CommandTracing tracing, EntityAddressing entities) {
         this.codec = codec;
+        this.overwrites = new OverwriteCheck(KryoCodec.get(codec.system()));
         this.group = group;
         this.self = self;
         this.tracing = tracing;
@@ -99,7 +105,7 @@ final class CommandBatchHandler<Command, Event, State> {
             return earlier.commands();
         }
         return batch.payload() instanceof LocalCommands local
-                ? local
+                ? admit(local, ClassShapes.NONE)
                 : decode(batch, (SerializedCommands) batch.payload());
     }
 
@@ -112,12 +118,27 @@ final class CommandBatchHandler<Command, Event, State> {
             ClassShapes schemas =
                     codec.readSchemas(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(0);
-            return new LocalCommands(
-                    codec.readCommands(input, serialized.count(), schemas, AskHome.of(batch.proxy()), this::messageOf),
-                    contexts);
+            List<Object> commands =
+                    codec.readCommands(input, serialized.count(), schemas, AskHome.of(batch.proxy()), this::messageOf);
+            return admit(new LocalCommands(commands, contexts), schemas);
         } catch (CodecException e) {
             return new LocalCommands(Collections.nCopies(serialized.count(), e));
         }
+    }
+
+    /** Replaces each command that the {@link OverwriteCheck} rejects by a {@link CodecException}. */
+    private LocalCommands admit(LocalCommands batch, ClassShapes sentAs) {
+        if (!overwrites.appliesTo(sentAs)) {
+            return batch;
+        }
+        List<Object> commands = new ArrayList<>(batch.commands());
+        commands.replaceAll(command -> command instanceof CodecException
+                ? command
+                : overwrites
+                        .admit(messageOf(command), sentAs)
+                        .<Object>map(CodecException::new)
+                        .orElse(command));
+        return new LocalCommands(commands, batch.contexts());
     }
 
     private Object messageOf(Object command) {

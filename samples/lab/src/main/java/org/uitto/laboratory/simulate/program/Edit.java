@@ -12,6 +12,8 @@ enum Edit {
     REMOVE_MIGRATION,
     /** The rollback of an undeclared migration needs {@code @NotMigrated} for data from before the new field. */
     DECLARE_NOT_MIGRATED,
+    /** The rollback of a declared migration writes durable states only with the higher {@code @SchemaVersion}. */
+    KEEP_VERSION,
     REMOVE_JDK_FIELD,
     CLASS_TO_RECORD,
     WIDEN_TO_LONG,
@@ -63,7 +65,7 @@ enum Edit {
             case ADD_CLASS, USE_CONSTANT -> program.has(Feature.MESSAGES);
             case RENAME_FIELD, RENAME_CONSTANT, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
             case REMOVE_IDS -> program.has(Feature.NO_IDS);
-            case BUG, OMIT_ANNOUNCEMENT, DECLARE_NOT_MIGRATED -> false;
+            case BUG, OMIT_ANNOUNCEMENT, DECLARE_NOT_MIGRATED, KEEP_VERSION -> false;
             default -> true;
         };
     }

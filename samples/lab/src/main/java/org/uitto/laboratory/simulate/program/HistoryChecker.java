@@ -289,6 +289,10 @@ final class HistoryChecker {
                     || breaksView(request)
                     || (request.mayMeetOlderRelease
                             && String.valueOf(failure.getMessage()).contains("could lose values"))
+                    || (program.has(Operation.UPDATE)
+                            && program.style() == Program.Style.DURABLE_STATE
+                            && program.has(Feature.DECLARED_VERSIONS)
+                            && String.valueOf(failure.getMessage()).contains("could overwrite values of version 2"))
                     || (request.mayMeetRemovedField
                             && String.valueOf(failure.getMessage()).contains("A release has removed"))
                     || mayDropStash(request);

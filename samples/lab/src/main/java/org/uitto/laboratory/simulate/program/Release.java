@@ -96,7 +96,7 @@ public final class Release {
         if (version == 3 && program.logsStates()) {
             return program.has(Feature.DECLARED_VERSIONS) ? 9 : 8;
         } else if (program.has(Feature.DECLARED_VERSIONS)) {
-            return has(Edit.FILL_FIELD) ? version + 2 : version;
+            return has(Edit.FILL_FIELD) ? version + 2 : version == 2 && has(Edit.KEEP_VERSION) ? 0 : version;
         }
         return version == 2 && has(Edit.DECLARE_NOT_MIGRATED) ? 7 : version;
     }

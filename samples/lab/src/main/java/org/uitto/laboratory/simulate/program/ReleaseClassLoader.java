@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Loads {@link VersionedState} for one release. Two versions of a part swap their names, which have equal lengths, so that the class files stay valid. */
 final class ReleaseClassLoader extends ClassLoader {
     private static final String STATE = VersionedState.class.getName();
-    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard|Pair|Level)([1-9])");
+    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard|Pair|Level)([0-9])");
 
     private final Map<String, Integer> versions;
     private final Release release;

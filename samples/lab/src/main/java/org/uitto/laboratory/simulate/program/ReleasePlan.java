@@ -27,7 +27,9 @@ public enum ReleasePlan {
     /** A field of durable states is rolled back at the cut of a split. */
     ROLLBACK_AT_CUT(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD)),
     /** One release removes a field of durable states, while the leaders change. It takes every second seed of {@link #REMOVAL}. */
-    DIRECT_REMOVAL(Set.of(Edit.OMIT_ANNOUNCEMENT), List.of(Edit.REMOVE_JDK_FIELD));
+    DIRECT_REMOVAL(Set.of(Edit.OMIT_ANNOUNCEMENT), List.of(Edit.REMOVE_JDK_FIELD)),
+    /** A canary writes durable states with a higher version, and is rolled back. It takes every second seed of {@link #FILLED_CANARY}. */
+    DURABLE_CANARY(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD));
 
     /** Each plan has one of this many consecutive seeds. */
     private static final int PERIOD = 25;
@@ -47,10 +49,11 @@ public enum ReleasePlan {
     public static Optional<ReleasePlan> of(long seed) {
         int position = Math.floorMod(seed - 1, PERIOD);
         return Stream.of(values())
-                .filter(plan -> plan != DIRECT_REMOVAL)
+                .filter(plan -> plan != DIRECT_REMOVAL && plan != DURABLE_CANARY)
                 .skip(position)
                 .findFirst()
-                .map(plan -> plan == REMOVAL && seed % 2 != 0 ? DIRECT_REMOVAL : plan);
+                .map(plan -> plan == REMOVAL && seed % 2 != 0 ? DIRECT_REMOVAL : plan)
+                .map(plan -> plan == FILLED_CANARY && seed % 2 == 0 ? DURABLE_CANARY : plan);
     }
 
     /** Returns the operations of its runs. */
@@ -83,6 +86,7 @@ public enum ReleasePlan {
             case FAULTY_CANARY -> !program.has(Feature.VIEWS); // A missing view would also keep it unready.
             // An adapter would fill the field again.
             case DIRECT_REMOVAL -> ROLLBACK_AT_CUT.suits(program) && !program.has(Feature.ADAPTERS);
+            case DURABLE_CANARY -> DIRECT_REMOVAL.suits(program) && program.has(Feature.DECLARED_VERSIONS);
             case ROLLBACK_AT_CUT -> usesKryo && program.style() == Style.DURABLE_STATE;
         };
     }

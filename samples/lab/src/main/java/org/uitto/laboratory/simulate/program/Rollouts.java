@@ -138,7 +138,7 @@ final class Rollouts {
         boolean fills = next.contains(Edit.FILL_FIELD) && !before.contains(Edit.FILL_FIELD);
         // Only protocol version 6 records what a rollback of these edits needs.
         boolean mayRollBack = !program.has(Operation.UPGRADE) || !(removes || fills);
-        boolean isCanary = mayRollBack && chooses(0.2, ReleasePlan.FILLED_CANARY);
+        boolean isCanary = mayRollBack && chooses(0.2, ReleasePlan.FILLED_CANARY, ReleasePlan.DURABLE_CANARY);
         List<NodeId> updated =
                 isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
         deploy(next, updated);
@@ -157,8 +157,9 @@ final class Rollouts {
                     && !cluster.setup().hasFaults()
                     && cluster.setup().members().size() > 2
                     && !program.has(Operation.MOVE);
-            if (fills && needsNotMigrated() && before.add(Edit.DECLARE_NOT_MIGRATED)) {
-                cluster.count("RELEASE: " + Edit.DECLARE_NOT_MIGRATED);
+            Edit declaration = needsVersion() ? Edit.KEEP_VERSION : Edit.DECLARE_NOT_MIGRATED;
+            if (fills && (needsVersion() || needsNotMigrated()) && before.add(declaration)) {
+                cluster.count("RELEASE: " + declaration);
                 updated = Stream.concat(updated.stream(), machines.stream())
                         .distinct()
                         .toList();
@@ -180,6 +181,12 @@ final class Rollouts {
     /** Draws a choice. A run with a plan makes it only if that is one of {@code plans}. */
     private boolean chooses(double probability, ReleasePlan... plans) {
         return plan == null ? random.chance(probability) : List.of(plans).contains(plan);
+    }
+
+    private boolean needsVersion() {
+        return program.style() == Program.Style.DURABLE_STATE
+                && program.has(Feature.DECLARED_VERSIONS)
+                && !program.has(Feature.JACKSON);
     }
 
     /** Returns whether Kryo may have stored states without the field that an undeclared migration fills. */

@@ -332,6 +332,19 @@ public record VersionedState(
         }
     }
 
+    /** Like {@link Sum7}, with the version that the rollback of a declared migration needs to write durable states. */
+    @SchemaVersion(2)
+    @NotMigrated("value")
+    record Sum0(long value, long negated) {
+        static Sum0 of(long value) {
+            return new Sum0(value, 0);
+        }
+
+        long sum() {
+            return value;
+        }
+    }
+
     /** Like {@link Sum3}, but also reads the states that {@link Sum4} has logged. */
     @Removed("value")
     record Sum8(long value, long negated) {

@@ -144,6 +144,12 @@ class ProgramSimulationTest {
 
     @Tag("thorough")
     @Test
+    void theRollbackOfAMigrationOfDurableStatesKeepsItsVersion() {
+        assertTrue(runReleases(30, 30).contains("RELEASE: KEEP_VERSION"));
+    }
+
+    @Tag("thorough")
+    @Test
     void aRefusedCanaryFailsNoRead() {
         assertTrue(runReleases(1099, 1099).contains("RELEASE: SKIPPED MIGRATION"));
     }

@@ -30,10 +30,10 @@ import org.uitto.Readiness;
 import org.uitto.ReplicatedActor;
 import org.uitto.internal.testing.Waiting;
 
-/** Counts the messages of idle nodes with real remoting, which are probed every 5 s as the Helm chart does it. */
+/** Counts the messages of idle nodes with real remoting, which are probed every 5 s as the Helm chart does it. {@code -Duitto.probed-nodes} takes a multiple of 3. */
 @Tag("long")
 class ProbedNodesTest {
-    private static final int NODE_COUNT = Integer.getInteger("uitto.probed-nodes", 24);
+    private static final int NODE_COUNT = Integer.getInteger("uitto.probed-nodes", 6);
     private static final int ADDED_GROUPS = 16;
     private static final int ROUNDS = 6;
     private static final Duration WAIT = Duration.ofMinutes(4);

@@ -261,4 +261,30 @@ class LargeClusterSimulationTest {
 
         assertEquals(24, queries.size());
     }
+
+    @Tag("thorough")
+    @Test
+    void twoDozenProbedNodesStartANewTypeAndThenAskNothingAboutIt() {
+        RepairCluster cluster = RepairCluster.of(1, 24, 1);
+        cluster.isEnabled = false;
+        cluster.nodes().forEach(cluster::start);
+        cluster.run(15);
+        probe(cluster);
+        EntityTypeKey<Counter.Command> key = EntityTypeKey.create(Counter.Command.class, "Added");
+
+        cluster.nodes()
+                .forEach(node -> cluster.world()
+                        .node(node)
+                        .execute(() -> new SimulatedEntityType<>(
+                                        cluster.raft(node),
+                                        Entity.of(key, context -> new Counter()).withGroups(16))
+                                .host()));
+        cluster.run(15);
+
+        cluster.nodes()
+                .forEach(node -> assertEquals(17, cluster.raft(node).groups().size(), node::toString));
+        assertEquals(
+                Set.of("NodeReport", "Ping", "ReadBatch"),
+                idleMessages(cluster, n(24)).keySet());
+    }
 }

@@ -122,7 +122,10 @@ class NodeRetirementSimulationTest {
     @Tag("long")
     @Test
     void retiringAThirdOfTheNodesLetsRepairContinue() {
-        RepairCluster cluster = RepairCluster.balanced(1, 6);
+        RepairCluster cluster = RepairCluster.of(1, 6, 2);
+        cluster.nodes().forEach(cluster::start);
+        cluster.startLoad();
+        cluster.awaitBalanced();
         // Two of six nodes in different zones, without which every group keeps its majority.
         NodeId other = Stream.of(n(3), n(6), n(1), n(4))
                 .filter(node -> cluster.groups.stream()

@@ -238,6 +238,7 @@
             <include>org/uitto/entity/*.java</include>
             <include>org/uitto/entity/importing/*.java</include>
             <include>org/uitto/entity/records/*.java</include>
+            <include>org/uitto/entity/transactions/*.java</include>
             <include>org/uitto/events/*.java</include>
             <include>org/uitto/health/*.java</include>
             <include>org/uitto/lease/*Lease.java</include>

@@ -47,6 +47,7 @@ import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.KeyScope;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
@@ -307,6 +308,7 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage("org.uitto.replicated.internal..")
                     .and(not(resideInAPackage("org.uitto.replicated.internal.machine")))
                     .and(not(resideInAPackage("org.uitto.replicated.internal.idempotency")))
+                    .and(not(resideInAPackage("org.uitto.replicated.internal.part")))
                     .and(not(belongToAnyOf(
                             PageOutline.class,
                             CommandDigest.class,
@@ -320,6 +322,7 @@ class ArchitectureTest {
                             StateReplacement.class,
                             StoredFormAdapter.class,
                             KeyedCommand.class,
+                            KeyScope.class,
                             MessageTable.class,
                             MessageErasure.class,
                             StashedAsks.class,

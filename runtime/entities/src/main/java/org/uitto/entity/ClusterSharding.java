@@ -24,6 +24,7 @@ import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.ViewReader;
+import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.kryo.StoredValue;
@@ -150,7 +151,18 @@ public final class ClusterSharding implements Extension {
                 .toList();
     }
 
-    EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
+    /** Returns whether the calling thread runs the function of a transaction, in which commands must go through that transaction. */
+    public static boolean isInTransaction() {
+        return TransactionScope.isInside();
+    }
+
+    /**
+     * Returns the router of a type. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
         return routers.apply(key);
     }
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.replicated.AskableRef;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EntityType;
@@ -62,6 +63,11 @@ public final class EntityRef<Command>
     }
 
     private ActorRef<EntityCommand<Command>> host() {
+        if (TransactionScope.isInside()) {
+            throw new IllegalStateException(
+                    "A command for " + this
+                            + " would bypass the transaction, and be repeated with each attempt. Use the methods of tx, or send it after the transaction.");
+        }
         EntityTypeRouter known = router;
         if (known == null) {
             known = groups();

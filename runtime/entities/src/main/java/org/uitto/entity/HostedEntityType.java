@@ -30,6 +30,7 @@ import org.uitto.entity.internal.split.Handovers;
 import org.uitto.entity.internal.split.SplitCoordinator;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.transaction.KeyBehavior;
 import org.uitto.internal.admin.SplitChecks.Participation;
 import org.uitto.internal.hosting.HostedType;
 import org.uitto.replicated.Consistency;
@@ -127,6 +128,11 @@ final class HostedEntityType<Command> {
             @Override
             public ReplicatedBehavior<?, ?, ?> part() {
                 return entity.host(system, parametersOfFirst(1, null));
+            }
+
+            @Override
+            public ReplicatedBehavior<?, ?, ?> transactionKeys() {
+                return KeyBehavior.entity().host(system, EntityHostParameters.singleGroup());
             }
 
             @Override

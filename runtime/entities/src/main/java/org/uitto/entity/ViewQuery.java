@@ -171,6 +171,20 @@ public final class ViewQuery<Value> {
         return range.contains(key.toBytes());
     }
 
+    /**
+     * Returns the range that a transaction has to protect. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public ViewRange rangeInTransaction() {
+        if (skipCount > 0 || options.onSkipped() != null) {
+            throw new IllegalStateException(
+                    "A transaction cannot protect a query with skip or skipFailed. Use a bound such as after, or run the query outside of tx.");
+        }
+        return range;
+    }
+
     private static byte[] following(Key key) {
         return ViewKeys.concat(key.toBytes(), ViewRange.AFTER_ALL);
     }

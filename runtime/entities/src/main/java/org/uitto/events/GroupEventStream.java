@@ -13,6 +13,7 @@ import org.uitto.history.EventPage;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
+import org.uitto.replicated.internal.part.Blank;
 
 /** One materialization of a group's event stream. Requests the next page when the previous one has been consumed. */
 final class GroupEventStream {
@@ -132,8 +133,8 @@ final class GroupEventStream {
             int count = persisted.events().size();
             for (int part = 1; part <= count; part++) {
                 EventOffset offset = new EventOffset(persisted.index(), part == count ? 0 : part);
-                if (offset.compareTo(after) > 0) {
-                    Object event = persisted.events().get(part - 1);
+                Object event = persisted.events().get(part - 1);
+                if (offset.compareTo(after) > 0 && event != Blank.INSTANCE) {
                     envelopes.add(new EventEnvelope<>(
                             storable(offsets.emitted(offset.index(), offset.part())), persisted.timeMillis(), event));
                 }

@@ -1,6 +1,8 @@
 package org.uitto.replicated;
 
 import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The failure of a command. An {@code ask} of a replicated actor fails with one of the subclasses, which indicates
@@ -234,6 +236,45 @@ public abstract sealed class ReplicationException extends RuntimeException imple
         /** Returns the name of the constraint. */
         public String constraint() {
             return constraint;
+        }
+    }
+
+    /** A write of a transaction has not agreed: it has neither persisted nor sent anything, or has replied with an error. The transaction had no effect. */
+    public static final class Refused extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        private final int step;
+        private final transient @Nullable Object reply;
+
+        /** Creates the exception. */
+        public Refused(String message, int step, Optional<Object> reply) {
+            super(message);
+            this.step = step;
+            this.reply = reply.orElse(null);
+        }
+
+        /** Returns the position of that write among the writes of the transaction, from 0. */
+        public int step() {
+            return step;
+        }
+
+        /** Returns the reply of that write; empty if it has none. */
+        public Optional<Object> reply() {
+            return Optional.ofNullable(reply);
+        }
+    }
+
+    /** In each attempt of a transaction until its timeout, something that it had read has changed before the commit. It had no effect. */
+    public static final class Conflict extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        /**
+         * Creates the exception.
+         *
+         * @param message names the entity
+         */
+        public Conflict(String message) {
+            super(message);
         }
     }
 

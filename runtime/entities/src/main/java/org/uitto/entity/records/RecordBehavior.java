@@ -161,7 +161,8 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
 
     /** Returns the reply to a value that was not computed from a complete copy of the current one; empty if it was. */
     private Optional<Reply<T>> conflict(Current<T> current, String version, Optional<T> received) {
-        if (current.value().isEmpty() || !current.version().equals(version)) {
+        if (current.value().isEmpty()
+                || !(version.equals(Replace.ANY_VERSION) || current.version().equals(version))) {
             return Optional.of(current);
         } else if (received.isPresent() && !hasSameContents(current.value(), received)) {
             return Optional.of(new CopyDiffers<>(

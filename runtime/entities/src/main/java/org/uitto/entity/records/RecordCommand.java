@@ -37,11 +37,14 @@ public sealed interface RecordCommand<T> extends KryoSerializable
     /**
      * Stores a value if the stored one is unchanged.
      *
-     * @param version the {@link Current#version} from which the value was computed
+     * @param version the {@link Current#version} from which the value was computed, or {@link #ANY_VERSION}
      * @param received the caller's copy of that version, which must be complete; empty to omit this check
      */
     record Replace<T>(String version, Optional<T> received, T value, ActorRef<Reply<T>> replyTo)
             implements RecordCommand<T>, RequiresAllFields {
+        /** Matches every stored value, for a transaction, which checks its reads itself. */
+        public static final String ANY_VERSION = "";
+
         @Override
         public boolean mayLackRemovedFields() {
             return true;
@@ -71,5 +74,10 @@ public sealed interface RecordCommand<T> extends KryoSerializable
      *
      * @param fields those of the leader's class, except the ones that it lists in {@code @Removed}
      */
-    record CopyDiffers<T>(Current<T> current, List<String> fields) implements Reply<T> {}
+    record CopyDiffers<T>(Current<T> current, List<String> fields) implements Reply<T> {
+        /** Returns the leader's fields that this process lacks. If there are none, its copy has lost nothing. */
+        public List<String> unknownFields() {
+            return new RecordFields(current.value().orElseThrow().getClass()).unknownAmong(fields);
+        }
+    }
 }

@@ -79,7 +79,7 @@ final class RecordUpdate<T> {
         } else if (!(read instanceof CopyDiffers<T> differs)) {
             return attempt(current, current.value(), next);
         } else {
-            List<String> unknown = new RecordFields(current.value().get().getClass()).unknownAmong(differs.fields());
+            List<String> unknown = differs.unknownFields();
             return unknown.isEmpty()
                     ? attempt(current, Optional.empty(), next)
                     : refuseUnlessOutdated(current, unknown, next)

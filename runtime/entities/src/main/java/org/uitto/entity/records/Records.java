@@ -119,6 +119,7 @@ public final class Records<T> {
     /** Stores a new record. Returns false, and changes nothing, if the id already has one. */
     public CompletionStage<Boolean> create(String id, T value) {
         Objects.requireNonNull(value, "The record to create is null");
+        requireNoTransaction();
         return run(call -> call.ask(refFor(id), "create", 0, replyTo -> new Create<>(value, replyTo)));
     }
 
@@ -174,6 +175,12 @@ public final class Records<T> {
      *     modify its argument nor block. If it throws, the call fails with that exception and has no effect
      */
     public CompletionStage<Optional<T>> update(String id, UnaryOperator<T> change) {
+        requireNoTransaction();
+        return updateAlone(id, change);
+    }
+
+    /** Like {@link #update}, but also inside the function of a transaction, of which it is no part. */
+    CompletionStage<Optional<T>> updateAlone(String id, UnaryOperator<T> change) {
         return write(id, change, Optional.empty(), stored -> stored);
     }
 
@@ -183,6 +190,7 @@ public final class Records<T> {
      */
     public CompletionStage<Done> put(String id, T value) {
         Objects.requireNonNull(value, "The record to put is null");
+        requireNoTransaction();
         return write(id, stored -> value, Optional.of(value), stored -> Done.done());
     }
 
@@ -203,12 +211,21 @@ public final class Records<T> {
 
     /** Deletes a record, and returns whether it existed. Its id can be used again. */
     public CompletionStage<Boolean> delete(String id) {
+        requireNoTransaction();
         return run(call -> call.ask(refFor(id), "delete", 0, Delete::new));
     }
 
     /** Returns {@link ClusterSharding#query} for a view of these records. */
     public <Value> ViewQuery<Value> query(View<T, Value> view) {
         return ClusterSharding.get(system).query(view);
+    }
+
+    private void requireNoTransaction() {
+        if (ClusterSharding.isInTransaction()) {
+            throw new IllegalStateException(
+                    "A write to the records of " + typeKey.name()
+                            + " would bypass the transaction, and be repeated with each attempt. Use tx.create, tx.update, tx.put or tx.delete.");
+        }
     }
 
     private EntityRef<RecordCommand<T>> refFor(String id) {

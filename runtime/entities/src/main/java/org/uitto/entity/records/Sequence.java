@@ -105,9 +105,11 @@ public final class Sequence {
 
     /** Reserves a block at or above {@code lowest}. If its outcome is unknown, the block stays unused. */
     private CompletionStage<Reserved> reserve(long lowest) {
-        return records.update(name, old -> new Reserved(Math.addExact(Math.max(old.end(), lowest), BLOCK_SIZE)))
-                .thenCompose(stored -> stored.isPresent()
-                        ? completedFuture(stored.get())
-                        : records.create(name, new Reserved(lowest)).thenCompose(isNew -> reserve(lowest)));
+        return records.updateAlone(name, old -> new Reserved(Math.addExact(Math.max(old.end(), lowest), BLOCK_SIZE)))
+                .thenComposeAsync(
+                        stored -> stored.isPresent()
+                                ? completedFuture(stored.get())
+                                : records.create(name, new Reserved(lowest)).thenCompose(isNew -> reserve(lowest)),
+                        records.options.executor()); // Never in the function of a transaction.
     }
 }

@@ -24,6 +24,9 @@ public interface HostedType {
     /** Creates the behavior of its first group as a part of a shared log. */
     ReplicatedBehavior<?, ?, ?> part();
 
+    /** Creates the behavior of the part that has the idempotency keys of a log's transactions. */
+    ReplicatedBehavior<?, ?, ?> transactionKeys();
+
     /** Describes the commands and events of a part of any name. */
     EntityAddressing addressingOf(String part);
 }

@@ -7,11 +7,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
-import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.shared.SharedAddressing;
 import org.uitto.replicated.internal.shared.SharedLog;
 
@@ -20,7 +19,7 @@ final class LocalSharedLogs {
 
     private final LocalReplicaRunner hosting;
     private final Aliases aliases;
-    private final Function<String, EntityAddressing> addressing;
+    private final HostedType anyType;
     private final Map<GroupId, SharedLog> started = new ConcurrentSkipListMap<>();
     private final Set<GroupId> unlisted = new TreeSet<>();
     private final org.apache.pekko.actor.ActorRef list;
@@ -33,12 +32,12 @@ final class LocalSharedLogs {
             NodeEnvironment environment,
             LocalReplicaRunner hosting,
             Aliases aliases,
-            Function<String, EntityAddressing> addressing,
+            HostedType anyType,
             Executor tasks) {
 
         this.hosting = hosting;
         this.aliases = aliases;
-        this.addressing = addressing;
+        this.anyType = anyType;
         this.list = environment.spawn(
                 SharedLogList.props(
                         environment.settings().node().orElseThrow(), logs -> tasks.execute(() -> onStored(logs))),
@@ -82,9 +81,12 @@ final class LocalSharedLogs {
         SharedLog log = started.get(group);
         if (log == null) {
             log = new SharedLog(
-                    new SharedAddressing(addressing),
+                    new SharedAddressing(anyType::addressingOf),
                     parts -> parts.forEach(part -> aliases.add(new GroupId(part), group)));
 
+            log.attach(
+                    Transact.KEYS_PART,
+                    new SharedLog.PartType(() -> StateMachineDefinition.of(anyType.transactionKeys()), false));
             started.put(group, log); // First, because the replica may report its parts at once.
             try {
                 hosting.start(new ReplicaDefinition(

@@ -131,8 +131,7 @@ public final class TypePlacement {
                             }),
                             "uitto-placement",
                             DispatcherSelector.blocking()));
-            execute(() ->
-                    logs = new LocalSharedLogs(environment, hosting, aliases, first::addressingOf, this::execute));
+            execute(() -> logs = new LocalSharedLogs(environment, hosting, aliases, first, this::execute));
         }
     }
 

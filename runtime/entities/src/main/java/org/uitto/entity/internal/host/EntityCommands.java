@@ -37,6 +37,7 @@ import org.uitto.entity.internal.routing.SplitCommand.ReleaseSlices;
 import org.uitto.entity.internal.routing.SplitCommand.UpdateSplit;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
+import org.uitto.entity.internal.transaction.RangeCommand;
 import org.uitto.entity.internal.unique.UniqueCommand;
 import org.uitto.entity.internal.unique.UniqueRequests;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
@@ -106,6 +107,10 @@ public final class EntityCommands {
         this.<ViewRequest<Object>>defineEffect(ViewRequest.class, wholeGroup(), noOtherKeys(), onlyAsRead());
         this.<ExtendedViewRequest<Object>>defineEffect(
                 ExtendedViewRequest.class, wholeGroup(), noOtherKeys(), onlyAsRead());
+        this.<RangeCommand.Watch<Object>>define(
+                RangeCommand.Watch.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onRange);
+        this.<RangeCommand.Check<Object>>define(
+                RangeCommand.Check.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onRange);
         defineSplits();
         defineRebuilds();
         defineUniqueKeys();

@@ -26,6 +26,8 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.entity.internal.timers.EntityTimers;
+import org.uitto.entity.internal.transaction.RangeCommand;
+import org.uitto.entity.internal.transaction.RecentChanges;
 import org.uitto.entity.internal.unique.UniqueCommand;
 import org.uitto.entity.internal.unique.UniqueKeys;
 import org.uitto.entity.internal.unique.UniqueRequests;
@@ -72,6 +74,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     private final ActiveEntityCache<Command> active;
     private final EntityStore store;
     private final UniqueKeys unique;
+    private final ViewFunctions views;
 
     // Null in a test kit, which retains no events.
     private final @Nullable RebuildHandler<Command> rebuilds;
@@ -80,6 +83,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     // Null unless this node leads.
     private @Nullable Mailboxes<EntityCommand<Command>> mailboxes;
     private @Nullable ActivationHandler<Command> leader;
+    private @Nullable RecentChanges recentChanges;
 
     /** The split state that was last passed to the handovers. */
     private @Nullable SplitState passedOn;
@@ -104,7 +108,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 guard,
                 context.storage() == null ? null : context.storage().replica());
         active.useMemoryLimit(HeapMonitor.get(context.system())::isFull);
-        ViewFunctions views = new ViewFunctions(definition.views, codec, definition::passiveBehavior);
+        this.views = new ViewFunctions(definition.views, codec, definition::passiveBehavior);
         active.useViews(views);
         EntityStore.Host storeHost = new StoreHost<>(definition, context.system(), active);
         this.store = new EntityStore(key, context, storeHost, new IndexedViews(key, context, storeHost, views));
@@ -219,6 +223,12 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             EntityTable entities, UniqueCommand.GetEnforcement<Command> query) {
         unique.indexIfDue(entities); // The protocol version may have advanced since the last entry.
         return unique.requests().onGetEnforcement(entities, query);
+    }
+
+    Decision<EntityEvent, EntityTable> onRange(EntityTable entities, RangeCommand<Command> command) {
+        splits.readableUpTo(entities, EntityTypeKey.SLICES); // Rejects it once the type has moved.
+        return Objects.requireNonNull(recentChanges, "Only a leader checks queries")
+                .handle(entities, command);
     }
 
     SplitHandler splits() {
@@ -381,6 +391,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     public void onNotice(EntityTable entities, ReplicaNotice notice) {
         if (notice instanceof ReplicaNotice.Proposed proposed) {
             onProposed(proposed.decision());
+            if (recentChanges != null) {
+                recentChanges.onProposed(proposed.decision().events(), entities);
+            }
         } else if (notice instanceof ReplicaNotice.Signaled signaled) {
             onSignal(entities, signaled.signal());
         } else if (notice instanceof ReplicaNotice.Elected elected) {
@@ -424,11 +437,13 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             var activations =
                     new Activations<>(gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
             onLeadership(new ActivationHandler<>(activations, definition, context, invoker, events, timers));
+            recentChanges = new RecentChanges(key, views, gained.term(), context.clock());
             unique.onCommitted(entities);
             activations.resume(entities);
         } else if (signal instanceof ReplicaSignal.LeadershipLost) {
             onStopped(entities);
             mailboxes = null;
+            recentChanges = null;
             onLeadership(null);
         } else {
             if (signal instanceof ReplicaSignal.Applied) {

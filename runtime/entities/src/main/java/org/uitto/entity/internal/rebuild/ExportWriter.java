@@ -115,7 +115,7 @@ final class ExportWriter {
         }
         for (EventReader.Persisted command : new EventReader(system, addressing).read(page, range.firstIndex())) {
             if (command.index() <= range.lastIndex()) {
-                command.events().forEach(event -> addEvent((EntityEvent) event, command.timeMillis()));
+                command.withoutBlanks().forEach(event -> addEvent((EntityEvent) event, command.timeMillis()));
             }
         }
     }

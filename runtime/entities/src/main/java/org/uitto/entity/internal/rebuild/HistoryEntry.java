@@ -24,7 +24,7 @@ record HistoryEntry(long timeMillis, Source source, List<EntityEvent> events) {
 
     /** Returns the part of {@code command} that concerns an entity, if there is one. */
     static Optional<HistoryEntry> of(String entityId, Persisted command) {
-        List<EntityEvent> own = command.events().stream()
+        List<EntityEvent> own = command.withoutBlanks().stream()
                 .map(EntityEvent.class::cast)
                 .filter(event -> event.entityId().equals(entityId) && !RebuiltState.isIn(event))
                 .toList();

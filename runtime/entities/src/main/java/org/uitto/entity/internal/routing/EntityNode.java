@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.routing;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -19,6 +20,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.hosting.HostedType;
+import org.uitto.internal.hosting.SharedLogSearch;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetLocalToken;
@@ -104,6 +106,12 @@ public class EntityNode {
     /** Returns the group of the shared log that has {@code group} as a part. It is known once that part has replied to this process. */
     public Optional<String> logOf(String group) {
         return raft.get().proxies().aliases().logOf(group);
+    }
+
+    /** Asks the nodes for the groups of their shared logs. */
+    public CompletionStage<List<String>> sharedLogs(Duration timeout) {
+        return SharedLogSearch.run(
+                operations().contacts(), contact -> operations().groups(contact, timeout));
     }
 
     /** Runs an entity type on this node. */

@@ -127,6 +127,11 @@ public final class EntityTypeRouter {
         var unused = layout();
     }
 
+    /** Returns the latest known layout, without a query; null if there is none yet. */
+    public @Nullable GroupLayout knownLayout() {
+        return layout;
+    }
+
     /** Returns the latest known layout. */
     public synchronized CompletableFuture<GroupLayout> layout() {
         CompletableFuture<GroupLayout> query = firstQuery;

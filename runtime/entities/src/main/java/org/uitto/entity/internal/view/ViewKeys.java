@@ -106,6 +106,11 @@ public record ViewKeys(int id) {
         return Key.ofBytes(keyBytesOf(position));
     }
 
+    /** Returns the application's key in the key of a row. */
+    public static byte[] keyBytesOfRow(byte[] rowKey) {
+        return Arrays.copyOfRange(rowKey, PREFIX_BYTES, PREFIX_BYTES + keyLengthOf(rowKey));
+    }
+
     static byte[] keyBytesOf(byte[] position) {
         return Arrays.copyOf(position, keyLengthOf(position));
     }

@@ -1,11 +1,16 @@
 package org.uitto.replicated.internal.codec;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.ReferencedClasses;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.part.Compound;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.Transact;
 
 /**
  * Makes the commands and replies that stay in this process look as they would on another node. A value is serialized and read back only
@@ -45,6 +50,23 @@ public final class LocalCopies {
                 : copyOf(command);
     }
 
+    /** Like {@link #ofCommand}, for each step of a transaction. */
+    @SuppressWarnings("ReferenceEquality")
+    public Object ofSteps(Transact request, UnaryOperator<Object> messageOf) {
+        List<InPart> steps = request.values();
+        List<InPart> copied = null;
+        for (int i = 0; i < steps.size(); i++) {
+            Object copy = ofCommand(steps.get(i), messageOf.apply(steps.get(i)));
+            if (copy instanceof CodecException) {
+                return copy;
+            } else if (copy != steps.get(i)) {
+                copied = copied == null ? new ArrayList<>(steps) : copied;
+                copied.set(i, (InPart) copy);
+            }
+        }
+        return copied == null ? request : new Transact(request.header(), copied);
+    }
+
     /** Returns what the leader passes to a proxy in its process, for a reply that it has serialized to {@code bytes}. */
     public Object withBytes(Object reply, byte[] bytes) {
         return mayChange(reply, replies) ? new SerializedReply(reply, bytes) : reply;
@@ -60,12 +82,24 @@ public final class LocalCopies {
                 return serialized.reply;
             }
         }
-        replyCheck.check(reply, codec);
+        if (reply instanceof Compound compound) {
+            compound.values().forEach(each -> replyCheck.check(each, codec));
+        } else {
+            replyCheck.check(reply, codec);
+        }
         return mayChange(reply, replies) ? copyOf(reply) : reply;
     }
 
     /** Pekko's serializers of its own types, and Protobuf, lose nothing. */
     private static boolean mayChange(Object value, ChosenSerializers serializers) {
+        if (value instanceof Compound compound) {
+            for (Object each : compound.values()) {
+                if (mayChange(each, serializers)) {
+                    return true;
+                }
+            }
+            return false;
+        }
         Object content = SerializerChoice.contentOf(value);
         Class<?> type = (content == null ? value : content).getClass();
         return (serializers.boundTo(value) == null

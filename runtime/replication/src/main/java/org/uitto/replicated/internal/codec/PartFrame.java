@@ -47,6 +47,19 @@ public record PartFrame(String part, int start, int end) {
         return output.position();
     }
 
+    /** Writes what stands for {@code count} events of a part: a frame around an empty one, which has that number as its name. */
+    public static void writeBlanks(Output output, String part, int count) {
+        int inner = begin(output, part);
+        begin(output, Integer.toString(count));
+        finish(output, inner);
+    }
+
+    /** Returns the number of events that this frame stands for if it is from {@link #writeBlanks}; otherwise 0. Moves {@code input}. */
+    public int blankCount(Input input) throws CodecException {
+        input.setPosition(start);
+        return !isEmpty() && isNext(input) ? Integer.parseInt(enter(input).part()) : 0;
+    }
+
     /** Completes a frame whose inner value has been written from {@code start}. */
     public static void finish(Output output, int start) {
         int end = output.position();

@@ -39,6 +39,7 @@ import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.part.Blank;
+import org.uitto.replicated.internal.part.Compound;
 import org.uitto.replicated.internal.part.InPart;
 
 /**
@@ -187,7 +188,13 @@ public final class ValueCodec {
             replies = new RoundTripCheck(
                     "reply", system, false, () -> 0); // Without a clock: new classes only, no samples.
         }
-        replies.require(reply, false);
+        if (reply instanceof Compound compound) {
+            for (Object each : compound.values()) {
+                replies.require(each, false);
+            }
+        } else {
+            replies.require(reply, false);
+        }
         return bytes;
     }
 
@@ -212,6 +219,14 @@ public final class ValueCodec {
             if (value instanceof InPart inPart) {
                 int inner = PartFrame.begin(output, inPart.part());
                 append(inPart.value(), output, limit);
+                PartFrame.finish(output, inner);
+                return;
+            } else if (value instanceof Compound compound) {
+                int inner = CompoundFrame.begin(output);
+                append(compound.header(), output, limit);
+                for (Object each : compound.values()) {
+                    append(each, output, limit);
+                }
                 PartFrame.finish(output, inner);
                 return;
             }
@@ -306,20 +321,30 @@ public final class ValueCodec {
         home.enter();
         try {
             for (int i = 0; i < count; i++) {
-                check.reset();
-                int start = input.position();
-                Object command = readOrFailure(input, writtenAs, check);
-                String refusal = messageOf.apply(command) instanceof RequiresAllFields strict
-                        ? hasOtherSerializer(input, start)
-                                ? CommandFieldCheck.missingSchema(strict)
-                                : check.refusalOf(strict)
-                        : null;
-                commands.add(refusal == null ? command : new CodecException(refusal));
+                commands.add(readCommand(input, writtenAs, check, messageOf));
             }
         } finally {
             AskHome.leave();
         }
         return commands;
+    }
+
+    private Object readCommand(
+            Input input, ClassShapes writtenAs, CommandFieldCheck check, UnaryOperator<Object> messageOf) {
+        if (CompoundFrame.isNext(input)) {
+            try {
+                return CompoundFrame.read(input, () -> readCommand(input, writtenAs, check, messageOf));
+            } catch (CodecException e) {
+                return e;
+            }
+        }
+        check.reset();
+        int start = input.position();
+        Object command = readOrFailure(input, writtenAs, check);
+        String refusal = messageOf.apply(command) instanceof RequiresAllFields strict
+                ? hasOtherSerializer(input, start) ? CommandFieldCheck.missingSchema(strict) : check.refusalOf(strict)
+                : null;
+        return refusal == null ? command : new CodecException(refusal);
     }
 
     /** The command of a single actor follows its binding even if it has a Kryo id. */
@@ -452,6 +477,8 @@ public final class ValueCodec {
         if (PartFrame.isNext(input)) {
             PartFrame frame = PartFrame.enter(input);
             return frame.isEmpty() ? Blank.INSTANCE : new InPart(frame.part(), read(input, writtenAs, omissions));
+        } else if (CompoundFrame.isNext(input)) {
+            return CompoundFrame.read(input, () -> read(input, writtenAs, omissions));
         }
         int serializerId = input.readInt();
         String manifest = manifests.read(input);

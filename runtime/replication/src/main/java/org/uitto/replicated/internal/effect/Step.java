@@ -73,6 +73,9 @@ public sealed interface Step {
      */
     record Callback(Runnable action, boolean isRepeatable) implements Step {}
 
+    /** The steps and the barrier of one entity in a transaction, which run in that entity's order, as if it had a command of its own. */
+    record OfEntity(String entityId, Decision<?, ?> decision) implements Step {}
+
     /** Rejects the command, unless another step replies to it. */
     record Unhandled(String reason) implements Step {}
 

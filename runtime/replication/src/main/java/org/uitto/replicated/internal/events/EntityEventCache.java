@@ -1,9 +1,9 @@
 package org.uitto.replicated.internal.events;
 
-import com.esotericsoftware.kryo.io.Input;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.history.EventPage;
-import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
@@ -24,7 +23,8 @@ import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
  */
 final class EntityEventCache {
     private static final Logger LOG = LoggerFactory.getLogger(EntityEventCache.class);
-    private static final String NO_ENTITY = "";
+    private static final String NO_ENTITY = CommandEvents.NO_ENTITY;
+    private static final byte[] NO_EVENTS = {};
 
     private final Path directory;
     private final ValueCodec codec;
@@ -68,9 +68,9 @@ final class EntityEventCache {
 
     /** Returns the part of {@code page} that concerns an entity, without the file. */
     EventPage filter(String entityId, EventPage page) throws CodecException {
-        return EventPageCodec.without(page, codec, (index, events, end, schemas) -> {
-            String owner = entityOf(events, end, schemas);
-            return !owner.equals(entityId) && !owner.equals(NO_ENTITY);
+        return EventPageCodec.rewrite(page, codec, (index, events, end, schemas) -> {
+            Map<String, byte[]> byEntity = new CommandEvents(events, end, schemas, entities, codec).byEntity();
+            return byEntity.getOrDefault(entityId, byEntity.getOrDefault(NO_ENTITY, NO_EVENTS));
         });
     }
 
@@ -94,25 +94,24 @@ final class EntityEventCache {
     }
 
     private void append(long firstIndex, EventPage page) throws CodecException, IOException {
-        TreeMap<Long, Map.Entry<String, StoredCommand>> commands = new TreeMap<>(); // Joined pages may overlap.
+        TreeMap<Long, Map<String, StoredCommand>> commands = new TreeMap<>(); // Joined pages may overlap.
         EventPageCodec.read(page, codec, (index, timeMillis, events, end, schemas) -> {
-            ByteString bytes = ByteString.fromArray(events.getBuffer(), events.position(), end - events.position());
-            commands.put(
-                    index,
-                    Map.entry(entityOf(events, end, schemas), new StoredCommand(index, timeMillis, schemas, bytes)));
+            Map<String, StoredCommand> byEntity = new HashMap<>();
+            new CommandEvents(events, end, schemas, entities, codec)
+                    .byEntity()
+                    .forEach((entity, own) -> byEntity.put(
+                            entity, new StoredCommand(index, timeMillis, schemas, ByteString.fromArrayUnsafe(own))));
+            commands.put(index, byEntity);
         });
         if (file == null) {
             file = new EntityEventFile(directory);
         }
-        for (Map.Entry<String, StoredCommand> command :
-                commands.tailMap(firstIndex).values()) {
-            file.add(command.getKey(), command.getValue());
+        for (Map<String, StoredCommand> byEntity : commands.tailMap(firstIndex).values()) {
+            for (Map.Entry<String, StoredCommand> command : byEntity.entrySet()) {
+                file.add(command.getKey(), command.getValue());
+            }
         }
         ranges.put(ranges.isEmpty() || firstIndex > lastIndex() + 1 ? firstIndex : ranges.lastKey(), page.lastIndex());
-    }
-
-    private String entityOf(Input events, int end, ClassShapes schemas) {
-        return entities.entityOfCommand(events, end, schemas, codec).orElse(NO_ENTITY);
     }
 
     private long lastIndex() {

@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.log.EntryBatch;
@@ -200,20 +201,23 @@ final class EventPageCodec {
         return page.buildUpToEndOf(empty);
     }
 
-    /** Selects commands. */
-    interface Selector {
-        /** The events of the command are the bytes of {@code input} up to {@code end}; the position may be changed. */
-        boolean test(long index, Input input, int end, ClassShapes schemas);
+    /** Computes the new events of a command. */
+    interface Rewriter {
+        /** The events are the bytes of {@code input} up to {@code end}. Returns null to keep them, and no bytes to remove the command. */
+        byte @Nullable [] apply(long index, Input input, int end, ClassShapes schemas) throws CodecException;
     }
 
-    /** Returns {@code page} without the commands that {@code isRemoved} selects. Its range and its time stay the same. */
-    static EventPage without(EventPage page, ValueCodec codec, Selector isRemoved) throws CodecException {
+    /** Returns {@code page} with the commands that {@code rewriter} returns. Its range and its time stay the same. */
+    static EventPage rewrite(EventPage page, ValueCodec codec, Rewriter rewriter) throws CodecException {
         PageBuilder rest = new PageBuilder(page.firstIndex(), codec, Integer.MAX_VALUE);
         read(page, codec, (index, timeMillis, input, end, schemas) -> {
             int start = input.position();
-            if (!isRemoved.test(index, input, end, schemas)) {
-                input.setPosition(start);
+            byte[] events = rewriter.apply(index, input, end, schemas);
+            input.setPosition(start);
+            if (events == null) {
                 rest.copy(index, timeMillis, input, end, schemas);
+            } else if (events.length > 0) {
+                rest.copy(index, timeMillis, new Input(events), events.length, schemas);
             }
         });
         return new EventPage(

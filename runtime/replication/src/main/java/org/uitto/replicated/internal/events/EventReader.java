@@ -12,6 +12,7 @@ import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.part.Blank;
 
 /** Deserializes the application's events from event pages. Not thread-safe. */
 public final class EventReader {
@@ -40,6 +41,11 @@ public final class EventReader {
         /** Copies the list. */
         public Persisted {
             events = List.copyOf(events);
+        }
+
+        /** Returns the events without the {@link Blank}s, which only keep the positions of the others. */
+        public List<Object> withoutBlanks() {
+            return events.stream().filter(event -> event != Blank.INSTANCE).toList();
         }
     }
 

@@ -31,7 +31,7 @@ final class PartPages {
                 if (frame.part().equals(part) && frame.isEmpty()) {
                     startIndex.set(index + 1);
                 } else if (frame.part().equals(part)) {
-                    own.writeBytes(input.getBuffer(), frame.start(), frame.end() - frame.start());
+                    copy(frame, input, own);
                 }
                 input.setPosition(frame.end());
             }
@@ -44,6 +44,16 @@ final class PartPages {
                 commands,
                 codec,
                 Integer.MAX_VALUE);
+    }
+
+    private static void copy(PartFrame frame, Input input, Output output) throws CodecException {
+        int blankCount = frame.blankCount(input);
+        if (blankCount == 0) {
+            output.writeBytes(input.getBuffer(), frame.start(), frame.end() - frame.start());
+        }
+        for (int i = 0; i < blankCount; i++) {
+            PartFrame.begin(output, "");
+        }
     }
 
     static void forEachCommand(EventPage page, ValueCodec codec, EventPageCodec.Visitor visitor) {

@@ -30,6 +30,11 @@ public interface EntityAddressing {
         return false;
     }
 
+    /** Returns all entities of a transaction, the first of which is that of its {@link Address}; null for any other command. */
+    default @Nullable List<String> participantsOf(Object command) {
+        return null;
+    }
+
     /** Returns the command that passes {@code message} to an entity; the inverse of {@link #addressOf}. */
     default Object commandFor(String entityId, Object message, @Nullable Object activation) {
         return message;
@@ -81,7 +86,7 @@ public interface EntityAddressing {
     }
 
     /**
-     * The entity and the content of an event. The events of one command belong to at most one entity.
+     * The entity and the content of an event. Only the events of a transaction belong to several entities.
      *
      * @param entityId empty if it belongs to none
      * @param content the event of the application if it {@code isOfApplication}, or else the event itself

@@ -41,8 +41,13 @@ public record InPart(String part, Object value) implements Envelope {
     /** A command for a whole part is independent of the commands for its entities. */
     @Override
     public Optional<String> independentPart() {
-        return Optional.of(keyOf(
+        return Optional.of(key());
+    }
+
+    /** Returns the {@linkplain #keyOf key} of the entity in the command's envelope, or else that of the part. */
+    public String key() {
+        return keyOf(
                 part,
-                value instanceof Envelope envelope ? envelope.independentPart().orElse(null) : null));
+                value instanceof Envelope envelope ? envelope.independentPart().orElse(null) : null);
     }
 }

@@ -19,6 +19,7 @@ import org.uitto.replicated.internal.codec.LocalCopies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
@@ -80,7 +81,10 @@ public final class CommandPacker {
             addContext(chosen.size(), next.replyHandler().context());
             chosen.add(next);
             Object command = toSend(next.command());
-            commands.add(copies.ofCommand(command, ReplyTargets.unwrap(command)));
+            commands.add(
+                    command instanceof Transact request
+                            ? copies.ofSteps(request, ReplyTargets::unwrap)
+                            : copies.ofCommand(command, ReplyTargets.unwrap(command)));
         }
         return new Packed(chosen, new LocalCommands(commands, takeContexts()));
     }

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -306,7 +308,7 @@ final class CommandQueue {
             EarlyResult first = early.pollFirstEntry().getValue();
             onResult.accept(first.command(), first.result());
         }
-        if (lastAnswered != null && entityOf(lastAnswered).isPresent()) {
+        if (lastAnswered != null && !entitiesOf(lastAnswered).isEmpty()) {
             long number = lastAnswered.number();
             hasBacklog = sent.stream().anyMatch(batch -> !batch.isComplete() && batch.firstNumber() <= number);
             if (!early.isEmpty()) {
@@ -329,14 +331,14 @@ final class CommandQueue {
         numbered.sort(Comparator.comparingLong(PendingCommand::number));
         Set<String> delayed = new HashSet<>();
         for (PendingCommand command : numbered) {
-            Optional<String> entity = entityOf(command);
+            List<String> entities = entitiesOf(command);
             EarlyResult known = early.get(command.number());
-            if (entity.isEmpty() || early.isEmpty()) {
+            if (entities.isEmpty() || early.isEmpty()) {
                 return;
             } else if (known == null
                     || (known.result() instanceof Failed failed && failed.code() == ErrorCode.SLICES_MOVED)
-                    || delayed.contains(entity.get())) {
-                delayed.add(entity.get());
+                    || !Collections.disjoint(delayed, entities)) {
+                delayed.addAll(entities);
             } else {
                 early.remove(command.number());
                 overtaking.add(command.number());
@@ -345,8 +347,13 @@ final class CommandQueue {
         }
     }
 
-    private static Optional<String> entityOf(PendingCommand command) {
-        return command.command() instanceof Envelope envelope ? envelope.independentPart() : Optional.empty();
+    private static List<String> entitiesOf(PendingCommand command) {
+        if (command.command() instanceof Transact request) {
+            return request.participants();
+        }
+        return command.command() instanceof Envelope envelope
+                ? envelope.independentPart().map(List::of).orElse(List.of())
+                : List.of();
     }
 
     /** Removes and returns the command of {@code result}. A committed result also counts for the next command to be retried. */

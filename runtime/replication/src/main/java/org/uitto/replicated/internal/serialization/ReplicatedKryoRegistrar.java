@@ -26,6 +26,8 @@ import org.uitto.replicated.internal.codec.ErrorReplies.ErrorReply;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
 import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -97,6 +99,12 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int GET_PARTS = 803;
     private static final int PART_NAMES = 804;
     private static final int PART_ADDED = 805;
+    private static final int TRANSACT = 810;
+    private static final int TRANSACT_MODE = 811;
+    private static final int TRANSACTION_OUTCOME = 812;
+    private static final int OUTCOME_KIND = 813;
+    private static final int NO_REPLY = 814;
+    private static final int KEY_ECHO = 820;
 
     // The tags of a leader's description.
     private static final int HAS_FIFTH_VERSION = 1;
@@ -332,6 +340,12 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         messages.registrations().register(LogCommand.GetParts.class, GET_PARTS);
         messages.registrations().register(LogCommand.PartNames.class, PART_NAMES);
         messages.registrations().register(LogCommand.PartAdded.class, PART_ADDED);
+        messages.registrations().register(Transact.Header.class, TRANSACT);
+        messages.registrations().register(Transact.Mode.class, TRANSACT_MODE);
+        messages.registrations().register(TransactionOutcome.Header.class, TRANSACTION_OUTCOME);
+        messages.registrations().register(TransactionOutcome.Kind.class, OUTCOME_KIND);
+        messages.registrations().register(TransactionOutcome.NoReply.class, NO_REPLY);
+        messages.registrations().register(Transact.Echo.class, KEY_ECHO);
     }
 
     private static void addOperations(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {

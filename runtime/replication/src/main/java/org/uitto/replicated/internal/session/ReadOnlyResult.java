@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.session;
 
+import java.util.List;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
@@ -31,6 +32,9 @@ public final class ReadOnlyResult {
     @Nullable
     String entityId;
 
+    /** All entities of a transaction; empty for any other command. */
+    List<String> participants = List.of();
+
     /** The latest attempt of the command, for which alone the proxy accepts an uncommitted result. */
     long attempt;
 
@@ -50,6 +54,12 @@ public final class ReadOnlyResult {
         this.reply = reply;
         this.rejection = rejection;
         this.serializer = serializer;
+    }
+
+    /** Sets the entities of a transaction, unless they are null. */
+    public ReadOnlyResult dependingOn(@Nullable List<String> entityIds) {
+        participants = entityIds == null ? List.of() : entityIds;
+        return this;
     }
 
     public CommandOrigin origin() {

@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 public final class ReadOnlyResults {
+
+    private static final Comparator<ReadOnlyResult> ORDER = Comparator.comparingLong(result -> result.origin.number());
 
     private final Map<Long, ReadOnlyResult> byNumber = new TreeMap<>();
 
@@ -27,6 +31,10 @@ public final class ReadOnlyResults {
         result.entityId = entityId;
         byNumber.put(result.origin.number(), result);
         unlogged.computeIfAbsent(entityId, first -> new ArrayDeque<>(2)).add(result);
+        for (int i = 1; i < result.participants.size(); i++) {
+            unlogged.computeIfAbsent(result.participants.get(i), first -> new ArrayDeque<>(2))
+                    .add(result);
+        }
     }
 
     @Nullable
@@ -45,13 +53,24 @@ public final class ReadOnlyResults {
         }
         List<ReadOnlyResult> outdated = new ArrayList<>();
         if (entityId == null || unlogged.containsKey(null)) {
-            unlogged.values().forEach(outdated::addAll);
-            outdated.sort(Comparator.comparingLong(result -> result.origin.number()));
+            Set<ReadOnlyResult> all = new TreeSet<>(ORDER);
+            unlogged.values().forEach(all::addAll);
+            outdated.addAll(all);
         } else if (unlogged.containsKey(entityId)) {
             outdated.addAll(unlogged.get(entityId));
         }
         outdated.removeIf(result -> result.origin.number() >= endNumber);
         return outdated;
+    }
+
+    /** Like {@link #outdatedBy}, for the entities of a transaction. */
+    public List<ReadOnlyResult> outdatedByAny(List<String> entityIds, long endNumber) {
+        if (unlogged.isEmpty()) {
+            return List.of();
+        }
+        Set<ReadOnlyResult> outdated = new TreeSet<>(ORDER);
+        entityIds.forEach(entityId -> outdated.addAll(outdatedBy(entityId, endNumber)));
+        return List.copyOf(outdated);
     }
 
     /** Returns whether {@code results} may be logged, with at most {@code maxEachBytes} each and {@code maxTotalBytes} together. */
@@ -74,9 +93,16 @@ public final class ReadOnlyResults {
     }
 
     private void removeUnlogged(ReadOnlyResult result) {
-        ArrayDeque<ReadOnlyResult> ofEntity = unlogged.get(result.entityId);
+        removeUnlogged(result, result.entityId);
+        for (int i = 1; i < result.participants.size(); i++) {
+            removeUnlogged(result, result.participants.get(i));
+        }
+    }
+
+    private void removeUnlogged(ReadOnlyResult result, @Nullable String entityId) {
+        ArrayDeque<ReadOnlyResult> ofEntity = unlogged.get(entityId);
         if (ofEntity != null && ofEntity.remove(result) && ofEntity.isEmpty()) {
-            unlogged.remove(result.entityId);
+            unlogged.remove(entityId);
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.part.Transact;
 
 /** The parts of a shared log, in the order of their addition. Immutable. */
 final class Catalog {
@@ -41,7 +42,11 @@ final class Catalog {
         return rows;
     }
 
+    /** Returns the parts of the application. */
     List<String> names() {
-        return rows.stream().map(Row::name).toList();
+        return rows.stream()
+                .map(Row::name)
+                .filter(name -> !name.equals(Transact.KEYS_PART))
+                .toList();
     }
 }

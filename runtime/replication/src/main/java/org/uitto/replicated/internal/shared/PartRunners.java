@@ -24,6 +24,7 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.shared.Catalog.Row;
 import org.uitto.store.internal.StoreException;
@@ -300,6 +301,7 @@ final class PartRunners {
     List<PartStatus> statuses(SharedState state) {
         Set<String> names = new TreeSet<>(log.types().keySet());
         names.addAll(state.catalog.names());
+        names.remove(Transact.KEYS_PART);
         return names.stream()
                 .map(part -> {
                     PartStatus.State phase = phaseOf(part, state);

@@ -1,17 +1,20 @@
 package org.uitto.replicated.internal.shared;
 
 import com.esotericsoftware.kryo.io.Input;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
 import org.uitto.replicated.internal.part.Blank;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 
 /** Describes the commands and events of a shared log by those of its parts. Entity ids become {@linkplain InPart#keyOf keys} that name their part. */
@@ -26,7 +29,7 @@ public final class SharedAddressing implements EntityAddressing {
         this.ofAnyPart = factory.apply("");
     }
 
-    private EntityAddressing of(String part) {
+    EntityAddressing of(String part) {
         EntityAddressing known = byPart.get(part);
         return known != null ? known : byPart.computeIfAbsent(part, factory);
     }
@@ -35,6 +38,10 @@ public final class SharedAddressing implements EntityAddressing {
     public Address addressOf(Object command) {
         if (command instanceof SharedLeadership.AwaitPart await) {
             return new Address(await.key(), 0, command, null, false, "");
+        } else if (command instanceof TransactionKeys.AddPart add) {
+            return new Address(add.mailbox(), 0, command, null, false, "");
+        } else if (command instanceof Transact request) {
+            return new Address(request.participants().get(0), 0, command, null, false, "");
         } else if (command instanceof InPart inPart) {
             Address own = of(inPart.part()).addressOf(inPart.value());
             return new Address(
@@ -54,7 +61,19 @@ public final class SharedAddressing implements EntityAddressing {
     }
 
     @Override
+    public @Nullable List<String> participantsOf(Object command) {
+        return command instanceof Transact request ? request.participants() : null;
+    }
+
+    @Override
     public boolean isForWholePart(Object command) {
+        if (command instanceof Transact request) {
+            for (InPart step : request.values()) {
+                if (isForWholePart(step)) {
+                    return true;
+                }
+            }
+        }
         return command instanceof InPart inPart
                 && !(inPart.value() instanceof Envelope)
                 && of(inPart.part()).addressOf(inPart.value()).entityId() == null;

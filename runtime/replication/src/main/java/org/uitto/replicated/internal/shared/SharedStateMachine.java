@@ -21,6 +21,7 @@ import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.PrerequisiteException;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
@@ -29,12 +30,14 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.shared.Catalog.Row;
 import org.uitto.replicated.internal.shared.SharedLeadership.AwaitPart;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** The state machine of a shared log. It passes each command and event to the machine of its part, which does not know that it shares the log. */
@@ -45,6 +48,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     private final PartRunners runners;
     private final PartSignals signals;
     private final SharedStore store;
+    private final TransactionHandler transactions;
 
     /** The decision of one part. */
     private record Handled(PartRunner runner, Decision<Object, Object> decision) {}
@@ -59,6 +63,24 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         this.runners = new PartRunners(log, context, host, new RunnerListener());
         this.signals = new PartSignals(context, runners);
         this.store = new SharedStore(runners, host, Objects.requireNonNull(context.storage()));
+        this.transactions = new TransactionHandler(new PartsOfSteps(), runners, context.system());
+    }
+
+    private final class PartsOfSteps implements TransactionHandler.Parts {
+        @Override
+        public PartRunner runnerFor(SharedState state, InPart command) {
+            return SharedStateMachine.this.runnerFor(state, command);
+        }
+
+        @Override
+        public Decision<Object, Object> decide(SharedState state, PartRunner runner, Object command) {
+            return SharedStateMachine.this.decide(state, runner, command);
+        }
+
+        @Override
+        public @Nullable Object prerequisite(SharedState state, InPart command) {
+            return SharedStateMachine.this.prerequisite(state, command);
+        }
     }
 
     private final class RunnerListener implements PartRunners.Listener {
@@ -124,6 +146,14 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                     state,
                     inPart,
                     command instanceof Traced traced ? new Traced(inPart.value(), traced.trace()) : inPart.value());
+        } else if (plain instanceof Transact request) {
+            return transactions.handle(
+                    state, request, command instanceof Traced traced ? traced.trace() : Handling.NONE);
+        } else if (plain instanceof TransactionKeys.AddPart) {
+            return addParts(
+                    state,
+                    new LogCommand.AddParts(
+                            List.of(Transact.KEYS_PART), context.system().ignoreRef()));
         } else if (plain instanceof AwaitPart await) {
             Objects.requireNonNull(signals.leadership()).hold(await);
             return Decision.none(state);
@@ -133,17 +163,29 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
 
     private Decision<Object, SharedState> handle(SharedState state, InPart inPart, Object command) {
         PartRunner runner = runnerFor(state, inPart);
-        runners.touch(inPart.part());
-        Decision<Object, Object> own = runner.machine.handle(stateOf(state, runner), command);
+        Decision<Object, Object> own = decide(state, runner, command);
         if (own.events().isEmpty()) {
             return own.withEvents(List.of(), state);
         }
-        handled.add(new Handled(runner, own));
+
         List<Object> events = new ArrayList<>(own.events().size());
         for (Object event : own.events()) {
             events.add(new InPart(inPart.part(), event));
         }
         return own.withEvents(events, state.with(runner.row, own.state()));
+    }
+
+    private Decision<Object, Object> decide(SharedState state, PartRunner runner, Object command) {
+        runners.touch(runner.row.name());
+        try {
+            Decision<Object, Object> own = runner.machine.handle(stateOf(state, runner), command);
+            if (!own.events().isEmpty()) {
+                handled.add(new Handled(runner, own));
+            }
+            return own;
+        } catch (PrerequisiteException e) {
+            throw new PrerequisiteException(new InPart(runner.row.name(), e.prerequisite()));
+        }
     }
 
     private Decision<Object, SharedState> addParts(SharedState state, LogCommand.AddParts add) {
@@ -199,6 +241,10 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
 
     @Override
     public @Nullable Object prerequisite(SharedState state, Object command) {
+        if (command instanceof Transact request) {
+            Object forKey = request.hasKey() ? prerequisiteOfKey(state, request) : null;
+            return forKey != null ? forKey : transactions.prerequisite(state, request);
+        }
         if (!(command instanceof InPart inPart)) {
             return null;
         }
@@ -215,8 +261,25 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         return first == null ? null : new InPart(inPart.part(), first);
     }
 
+    private @Nullable Object prerequisiteOfKey(SharedState state, Transact request) {
+        if (state.catalog.find(Transact.KEYS_PART) == null) {
+            return request.header().mode() == Transact.Mode.COMMIT
+                            && log.types().containsKey(Transact.KEYS_PART)
+                    ? new TransactionKeys.AddPart(request.keyMailbox())
+                    : null;
+        }
+        return runners.isStarting(Transact.KEYS_PART)
+                        && Objects.requireNonNull(signals.leadership()).mayWait(true)
+                ? new AwaitPart(request.keyMailbox())
+                : null;
+    }
+
     @Override
     public boolean isAllowedInDispute(SharedState state, Object command, boolean isRead) {
+        if (command instanceof Transact request) {
+            return !request.hasKey()
+                    && request.values().stream().allMatch(step -> isAllowedInDispute(state, step, false));
+        }
         if (!(command instanceof InPart inPart)) {
             return command instanceof LogCommand.GetParts || command instanceof AwaitPart;
         }

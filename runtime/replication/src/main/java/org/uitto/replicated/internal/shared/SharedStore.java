@@ -25,6 +25,7 @@ import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.shared.Catalog.Row;
 import org.uitto.store.internal.StoreFile;
 
@@ -127,15 +128,21 @@ final class SharedStore implements StateStore<SharedState> {
         Map<PartRunner, List<Object>> byPart = new LinkedHashMap<>();
         for (Object each : commandsOrEvents) {
             if (each instanceof InPart inPart) {
-                PartRunner runner = runners.running(inPart.part());
-                if (runner != null && runner.store.usesDisk()) {
-                    byPart.computeIfAbsent(runner, first -> new ArrayList<>()).add(runners.decoded(inPart));
-                }
+                addIfOnDisk(inPart, byPart);
+            } else if (each instanceof Transact request) {
+                TransactionKeys.stepsToLoad(request, runners).forEach(step -> addIfOnDisk(step, byPart));
             }
         }
         byPart.entrySet()
                 .removeIf(part -> part.getKey().store.isLoaded(stateOf(state, part.getKey()), part.getValue()));
         return byPart;
+    }
+
+    private void addIfOnDisk(InPart value, Map<PartRunner, List<Object>> byPart) {
+        PartRunner runner = runners.running(value.part());
+        if (runner != null && runner.store.usesDisk()) {
+            byPart.computeIfAbsent(runner, first -> new ArrayList<>()).add(runners.decoded(value));
+        }
     }
 
     private static Object stateOf(SharedState state, PartRunner runner) {

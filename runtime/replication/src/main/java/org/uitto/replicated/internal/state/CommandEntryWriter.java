@@ -20,6 +20,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.idempotency.KeyRows;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.SessionReplyCache;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
@@ -90,7 +91,7 @@ final class CommandEntryWriter {
         for (Object event : events) {
             if (lengthBytes() > limit.maxBytes()) {
                 break; // The entry is rejected anyway.
-            } else if (limits.isChunkingEnabled() && KeyRows.areChangedBy(event)) {
+            } else if (limits.isChunkingEnabled() && KeyRows.areChangedBy(InPart.unwrap(event))) {
                 int start = entry.position();
                 codec.append(event, entry, keyLimit(limit));
                 keyBytes += entry.position() - start;

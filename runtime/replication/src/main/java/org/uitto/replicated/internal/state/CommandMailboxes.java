@@ -29,6 +29,9 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 /**
  * The commands that wait for their entities. An entity has a mailbox only while it is held or has commands. The id null stands for a single
  * actor. Not thread-safe.
+ *
+ * <p>A transaction enters the mailboxes of all its entities at once, and has its turn when it is first in all. They all have the transactions in
+ * the same order, so no cycle forms and none starves.
  */
 final class CommandMailboxes<Command> implements Mailboxes<Command> {
     /** A session's id is the index of its opening entry, and there is no index 0. */
@@ -60,6 +63,9 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
 
     /** The commands of each session that has some here, by number. */
     private final Map<LeaderSession, Map<Long, QueuedCommand<Command>>> bySession = new LinkedHashMap<>();
+
+    /** The transactions that are here, in the order of their arrival. */
+    private final Set<QueuedCommand<Command>> transactions = new LinkedHashSet<>();
 
     private int sessionCommandCount;
     private long nextInternalNumber = 1;
@@ -106,16 +112,22 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
         CommandOrigin origin =
                 new CommandOrigin(context.getSystem().ignoreRef(), header, number, Optional.empty(), true, trace);
         return new QueuedCommand<>(
-                null, origin, command, entities.addressOf(command).entityId());
+                null, origin, command, entities.addressOf(command).entityId(), null);
     }
 
     void enqueue(QueuedCommand<Command> queued, boolean isFirst) {
-        Mailbox mailbox = byEntity.computeIfAbsent(queued.entityId, added -> new Mailbox());
         queued.hasLeftSession = true;
-        if (isFirst) {
-            mailbox.commands.addFirst(queued);
-        } else {
-            mailbox.commands.add(queued);
+        for (int i = 0; i < queued.entityCount(); i++) {
+            Mailbox mailbox = byEntity.computeIfAbsent(queued.entityAt(i), added -> new Mailbox());
+            if (isFirst) {
+                mailbox.commands.addFirst(queued);
+            } else {
+                mailbox.commands.add(queued);
+            }
+            update(queued.entityAt(i), mailbox);
+        }
+        if (queued.participants != null) {
+            transactions.add(queued);
         }
         if (queued.session != null) {
             bySession
@@ -123,7 +135,52 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
                     .put(queued.origin.number(), queued);
             sessionCommandCount++;
         }
-        update(queued.entityId, mailbox);
+    }
+
+    /** Takes a command out of its mailboxes. */
+    void remove(QueuedCommand<Command> queued) {
+        for (int i = 0; i < queued.entityCount(); i++) {
+            Mailbox mailbox = Objects.requireNonNull(byEntity.get(queued.entityAt(i)));
+            mailbox.commands.remove(queued);
+            ready.remove(queued.entityAt(i));
+            update(queued.entityAt(i), mailbox);
+        }
+        if (queued.participants != null) {
+            transactions.remove(queued);
+        }
+        bySession.computeIfPresent(queued.session, (session, commands) -> {
+            sessionCommandCount--;
+            commands.remove(queued.origin.number());
+            return commands.isEmpty() ? null : commands;
+        });
+    }
+
+    /** Returns a view of the transactions that wait. */
+    Set<QueuedCommand<Command>> transactions() {
+        return transactions;
+    }
+
+    /** Returns an entity for which a transaction has to wait; null if it has its turn. */
+    @SuppressWarnings("ReferenceEquality")
+    @Nullable
+    String awaitedBy(QueuedCommand<Command> transaction, Predicate<QueuedCommand<Command>> isAllowed) {
+        for (String entityId : Objects.requireNonNull(transaction.participants)) {
+            Mailbox mailbox = Objects.requireNonNull(byEntity.get(entityId));
+            if (mailbox.holdCount > 0 || mailbox.first(isAllowed) != transaction) {
+                return entityId;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether a new command would have to wait for one of its entities. */
+    boolean isOccupiedFor(QueuedCommand<Command> queued) {
+        for (int i = 0; i < queued.entityCount() && !byEntity.isEmpty(); i++) {
+            if (byEntity.containsKey(queued.entityAt(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -179,16 +236,11 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
         for (Iterator<@Nullable String> turns = ready.iterator(); turns.hasNext(); ) {
             Mailbox mailbox = Objects.requireNonNull(byEntity.get(turns.next()));
             QueuedCommand<Command> next = mailbox.first(isAllowed);
-            if (next != null) {
-                turns.remove();
-                mailbox.commands.remove(next);
-                update(next.entityId, mailbox);
-                bySession.computeIfPresent(next.session, (session, commands) -> {
-                    sessionCommandCount--;
-                    commands.remove(next.origin.number());
-                    return commands.isEmpty() ? null : commands;
-                });
+            if (next != null && (next.participants == null || awaitedBy(next, isAllowed) == null)) {
+                remove(next);
                 return next;
+            } else if (next != null && next.equals(mailbox.commands.peek())) {
+                turns.remove(); // The last of the transaction's mailboxes to become ready gives it its turn.
             }
         }
         return null;

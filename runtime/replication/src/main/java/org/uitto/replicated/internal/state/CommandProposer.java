@@ -15,6 +15,7 @@ import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.PrerequisiteException;
@@ -51,6 +52,9 @@ final class CommandProposer<Command, Event, State> {
 
     /** Above this size, waiting until a proxy has its read-only results is cheaper than logging them. */
     private static final int MAX_LOGGED_RESULT_BYTES = 256 * 1024;
+
+    /** The most prerequisites of a transaction, for each of its entities. */
+    private static final int MAX_PREREQUISITES = 16;
 
     /** The state after all handled commands, including the uncommitted ones. */
     State speculative;
@@ -134,7 +138,8 @@ final class CommandProposer<Command, Event, State> {
             if (!decision.events().isEmpty()) {
                 return propose(queued, decision);
             } else if (session == null || !EffectRunner.hasSideEffects(origin, decision)) {
-                awaitConfirmation(session, resultOf(origin, decision), entityId, decision);
+                awaitConfirmation(
+                        session, resultOf(origin, decision).dependingOn(queued.participants), entityId, decision);
             } else if (logOutdatedResults(session, queued, decision)) {
                 // The entry keeps the next leader from repeating the side effects.
                 ReadOnlyResult result = resultOf(origin, decision);
@@ -185,7 +190,12 @@ final class CommandProposer<Command, Event, State> {
     }
 
     private boolean postpone(QueuedCommand<Command> queued, @Nullable Command prerequisite) {
-        if (prerequisite != null) {
+        if (prerequisite != null
+                && queued.participants != null
+                && ++queued.prerequisiteCount > MAX_PREREQUISITES * queued.entityCount()) {
+            // Entities that fail to start would take turns without end.
+            reject(queued, Rejection.of("The entities of the transaction have failed to start; see the leader's log."));
+        } else if (prerequisite != null) {
             mailboxes.enqueue(queued, true);
             mailboxes.addFirst(prerequisite);
         }
@@ -214,7 +224,8 @@ final class CommandProposer<Command, Event, State> {
             queued.origin.handling().ended("rejected");
             machine.onNotice(speculative, new ReplicaNotice.Rejected(queued.command, reason, isTemporary));
         } else {
-            reject(queued.session, queued.origin, queued.entityId, reason);
+            ReadOnlyResult result = new ReadOnlyResult(queued.origin, null, reason, replySerializer);
+            awaitConfirmation(queued.session, result.dependingOn(queued.participants), queued.entityId, noChange());
         }
     }
 
@@ -223,6 +234,21 @@ final class CommandProposer<Command, Event, State> {
         if (handled.decision.hasBarrier()) {
             mailboxes.hold(handled.entityId);
         }
+        List<Step> steps = handled.decision.steps();
+        for (int i = 0; i < steps.size(); i++) {
+            if (steps.get(i) instanceof Step.OfEntity own) {
+                addEffect(handled.origin, own);
+            }
+        }
+    }
+
+    /** Adds the effect of one entity directly behind the entry of its transaction, whose commit is all that it waits for. */
+    private void addEffect(CommandOrigin transaction, Step.OfEntity own) {
+        CommandOrigin origin = new CommandOrigin(
+                transaction.proxy(), transaction.header(), transaction.number(), Optional.empty(), true, Handling.NONE);
+        ReadOnlyResult none = new ReadOnlyResult(origin, null, null, replySerializer);
+        Decision<Event, State> effect = own.decision().withEvents(List.of(), speculative);
+        addPending(new Unconfirmed<>(none, own.entityId(), effect, 0).asAnswered());
     }
 
     /** Computes the result of a command without events. */
@@ -283,7 +309,9 @@ final class CommandProposer<Command, Event, State> {
             throws CodecException {
         CommandOrigin origin = queued.origin;
         String entityId = queued.entityId;
-        List<ReadOnlyResult> outdated = session.results().outdatedBy(entityId, origin.number());
+        List<ReadOnlyResult> outdated = queued.participants == null
+                ? session.results().outdatedBy(entityId, origin.number())
+                : session.results().outdatedByAny(queued.participants, origin.number());
         if (outdated.isEmpty()) {
             return true;
         }

@@ -112,6 +112,7 @@ final class EffectRunner<Event, State> {
                 hasReplied = true;
             } else if (step == Step.Control.STOP
                     || step instanceof Step.Tell
+                    || step instanceof Step.OfEntity
                     || (step instanceof Step.Callback callback && !callback.isRepeatable())
                     || (step instanceof Step.Reply reply && ReplyTargets.observesOrder(reply.replyTo()))) {
                 return true;
@@ -173,7 +174,8 @@ final class EffectRunner<Event, State> {
                     return false;
                 }
 
-            } else if (!(step instanceof Step.Unhandled) && !trySideEffect(handled, step)) {
+            } else if (!(step instanceof Step.Unhandled || step instanceof Step.OfEntity)
+                    && !trySideEffect(handled, step)) {
                 return false;
             }
         }

@@ -54,6 +54,12 @@ abstract class HandledCommand<Event, State> {
             this.ticket = ticket;
         }
 
+        /** Makes it the effect of one entity in a transaction, whose own pending command answers the proxy. */
+        Unconfirmed<Event, State> asAnswered() {
+            isAnswered = true;
+            return this;
+        }
+
         /** Makes it the mark of a repeated reply. */
         Unconfirmed<Event, State> asRepeated() {
             isRepeated = true;

@@ -86,6 +86,7 @@ public final class LeaderTermState<Command, Event, State> {
     private final GroupTime time;
     private final CommandProposer<Command, Event, State> proposer;
     private final CommandMailboxes<Command> mailboxes;
+    private final TransactionExpiry<Command> expiry;
 
     /** The sessions whose next command waits for a mailbox that it cannot enter. */
     private final Set<LeaderSession> blockedSessions = new LinkedHashSet<>();
@@ -130,6 +131,7 @@ public final class LeaderTermState<Command, Event, State> {
                 waiting,
                 confirmations,
                 slowHandlers);
+        this.expiry = new TransactionExpiry<>(setup.context().getSystem(), mailboxes, proposer::reject);
     }
 
     public long term() {
@@ -260,12 +262,14 @@ public final class LeaderTermState<Command, Event, State> {
     /** Handles the commands in the mailboxes whose turn has come. In a dispute, those of clients are rejected, and the leader's own wait. */
     public void handleQueued() {
         time.advance();
+        expiry.check();
         while (!isFull()) {
             QueuedCommand<Command> next = setup.dispute().get().isEmpty()
                     ? mailboxes.poll(any -> true)
                     : mailboxes.poll(queued -> queued.session != null
                             || machine.isAllowedInDispute(proposer.speculative, queued.command, false));
             if (next == null) {
+                expiry.check();
                 return;
             } else if (next.isGivenUp() || next.isObsolete.getAsBoolean()) {
                 next.origin.handling().ended("given-up");
@@ -313,6 +317,7 @@ public final class LeaderTermState<Command, Event, State> {
             return false;
         }
         mailboxes.enqueue(queued, true);
+        // A transaction is first in all its mailboxes, so holding one keeps it there.
         mailboxes.hold(queued.entityId);
         store.load(proposer.speculative, List.of(queued.command), () -> mailboxes.release(queued.entityId));
         return true;
@@ -349,7 +354,6 @@ public final class LeaderTermState<Command, Event, State> {
      * @param command a {@link CodecException} if it cannot be deserialized
      * @return false if it has to wait in its session
      */
-    @SuppressWarnings("unchecked")
     public boolean handle(LeaderSession session, CommandOrigin origin, Object command) {
         String entityId = entities.addressOf(command).entityId();
         boolean mustWait = session.mustWait(origin.number());
@@ -369,11 +373,9 @@ public final class LeaderTermState<Command, Event, State> {
                 && setup.dispute().get().isPresent()
                 && !machine.isAllowedInDispute(proposer.speculative, command, false)) {
             proposer.reject(
-                    session,
-                    origin,
-                    entityId,
+                    queued(session, origin, command, entityId),
                     Rejection.of(setup.dispute().get().orElseThrow()));
-        } else if (mustWait || !dispatch(session, new QueuedCommand<>(session, origin, (Command) command, entityId))) {
+        } else if (mustWait || !dispatch(session, queued(session, origin, command, entityId))) {
             origin.handling().ended("deferred");
             return false;
         }
@@ -381,9 +383,15 @@ public final class LeaderTermState<Command, Event, State> {
         return true;
     }
 
+    @SuppressWarnings("unchecked")
+    private QueuedCommand<Command> queued(
+            LeaderSession session, CommandOrigin origin, Object command, @Nullable String entityId) {
+        return new QueuedCommand<>(session, origin, (Command) command, entityId, entities.participantsOf(command));
+    }
+
     /** Handles a command now, or leaves it in its entity's mailbox. Returns false if it has to wait in its session instead. */
     private boolean dispatch(LeaderSession session, QueuedCommand<Command> queued) {
-        boolean isOccupied = mailboxes.isOccupied(queued.entityId);
+        boolean isOccupied = mailboxes.isOccupiedFor(queued);
         // Before version 4, the next leader would not accept the gap that later commands leave in the log.
         if (isOccupied
                 && (entities.equals(EntityAddressing.NONE)

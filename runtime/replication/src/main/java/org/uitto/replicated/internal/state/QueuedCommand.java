@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.session.CommandOrigin;
@@ -15,6 +16,14 @@ final class QueuedCommand<Command> {
     /** The entity that it is for; null for the whole replicated actor. */
     final @Nullable String entityId;
 
+    /** All entities of a transaction; null for any other command. */
+    final @Nullable List<String> participants;
+
+    /** How often a transaction was found waiting, and how often it has let a prerequisite precede it. */
+    int waitCount;
+
+    int prerequisiteCount;
+
     /** Has the latest attempt. */
     CommandOrigin origin;
 
@@ -24,11 +33,27 @@ final class QueuedCommand<Command> {
     /** Evaluated at its turn; true if the timer that has sent it was cancelled while it waited. */
     BooleanSupplier isObsolete = () -> false;
 
-    QueuedCommand(@Nullable LeaderSession session, CommandOrigin origin, Command command, @Nullable String entityId) {
+    QueuedCommand(
+            @Nullable LeaderSession session,
+            CommandOrigin origin,
+            Command command,
+            @Nullable String entityId,
+            @Nullable List<String> participants) {
+        this.participants = participants;
         this.session = session;
         this.origin = origin;
         this.command = command;
         this.entityId = entityId;
+    }
+
+    int entityCount() {
+        return participants == null ? 1 : participants.size();
+    }
+
+    /** Returns one of the entities in whose mailboxes it waits. */
+    @Nullable
+    String entityAt(int index) {
+        return participants == null ? entityId : participants.get(index);
     }
 
     /** Returns whether its proxy has stopped waiting for it. */

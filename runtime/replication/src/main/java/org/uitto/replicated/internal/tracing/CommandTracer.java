@@ -63,6 +63,11 @@ public interface CommandTracer {
             return "";
         }
 
+        /** Called before a step of a transaction, whose command is for the part {@code group}. Returns the action to run after it. */
+        default Runnable step(String group, Object command, boolean isRead) {
+            return () -> {};
+        }
+
         /** Called when the command's events are committed and applied, as the entry at {@code index}. */
         default void committed(long index) {}
 

@@ -1,0 +1,265 @@
+package org.uitto.entity.transactions;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.Unique;
+import org.uitto.entity.View;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.ViewRow;
+import org.uitto.entity.records.RecordCommand;
+
+/** One run of a transaction's function. It keeps the records that it has read or written, so that it sees its own writes. Not thread-safe. */
+final class Attempt implements Transaction {
+    private record Id(String type, String entityId) {
+        Id(EntityTypeKey<?> type, String entityId) {
+            this(type.name(), entityId);
+        }
+    }
+
+    /**
+     * A record as this attempt knows it.
+     *
+     * @param before its value before the transaction
+     * @param version that of {@code before}
+     */
+    private record Known(Optional<?> before, String version, Optional<?> value, boolean isWritten) {}
+
+    final ReadSteps reads;
+    final WriteSteps writes;
+    private final TransactionClient client;
+
+    /** The versions of records whose copies are known to have lost no field. */
+    private final Set<String> completeVersions;
+
+    private final Map<Id, Known> records = new HashMap<>();
+
+    /** The entities that have got a command whose result is unknown here. */
+    private final Set<Id> commanded = new HashSet<>();
+
+    Attempt(TransactionClient client, Duration timeout, Set<String> completeVersions) {
+        this.client = client;
+        this.completeVersions = completeVersions;
+        this.reads = new ReadSteps(client, timeout);
+        this.writes = new WriteSteps(client);
+    }
+
+    @Override
+    public <Command, Reply> Pending<Reply> write(
+            EntityRef<Command> entity, Function<ActorRef<Reply>, Command> command) {
+        commanded.add(new Id(entity.getTypeKey(), entity.getEntityId()));
+        return writes.write(entity, command);
+    }
+
+    @Override
+    public <Command> Pending<Done> tell(EntityRef<Command> entity, Command command) {
+        commanded.add(new Id(entity.getTypeKey(), entity.getEntityId()));
+        return writes.tell(entity, command);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The command's reference has this type.
+    public <Command, Reply> Reply read(EntityRef<Command> entity, Function<ActorRef<Reply>, Command> command) {
+        writes.requireOpen();
+        Id id = new Id(entity.getTypeKey(), entity.getEntityId());
+        if (commanded.contains(id) || (records.containsKey(id) && records.get(id).isWritten)) {
+            throw afterWrite("read", id);
+        }
+        return (Reply)
+                reads.read(entity.getTypeKey(), new ShardingEnvelope<>(id.entityId, command.apply(client.noReplyTo())));
+    }
+
+    private static IllegalStateException afterWrite(String method, Id written) {
+        return new IllegalStateException(
+                "A transaction cannot " + method + " after its write to " + written.type + " \"" + written.entityId
+                        + "\", which could change the result, but is handled only at the commit. Read first, and then write.");
+    }
+
+    /** Refuses a query whose result a write of this attempt could change. */
+    private void requireUnaffected(String method, EntityTypeKey<?> type, BiPredicate<String, Object> isSelected) {
+        writes.requireOpen();
+        for (Id id : commanded) {
+            if (id.type.equals(type.name())) {
+                throw afterWrite(method, id);
+            }
+        }
+        records.forEach((id, known) -> {
+            if (known.isWritten
+                    && id.type.equals(type.name())
+                    && Stream.concat(known.before.stream(), known.value.stream())
+                            .anyMatch(value -> isSelected.test(id.entityId, value))) {
+                throw afterWrite(method, id);
+            }
+        });
+    }
+
+    private <T> ShardingEnvelope<RecordCommand<T>> getOf(String id) {
+        return new ShardingEnvelope<>(id, new RecordCommand.Get<>(client.noReplyTo()));
+    }
+
+    private static Known known(Object reply) {
+        RecordCommand.Current<?> current = (RecordCommand.Current<?>) reply;
+        return new Known(current.value(), current.version(), current.value(), false);
+    }
+
+    private Known load(EntityTypeKey<?> type, String entityId) {
+        writes.requireOpen();
+        Id id = new Id(type, entityId);
+        if (commanded.contains(id)) {
+            throw afterWrite("get", id);
+        }
+        Known known = records.get(id);
+        if (known == null) {
+            known = known(reads.read(type, getOf(entityId)));
+            records.put(id, known);
+        }
+        return known;
+    }
+
+    @SuppressWarnings("unchecked") // The type stores this class.
+    private <T> Optional<T> valueOf(EntityTypeKey<?> type, String id) {
+        return (Optional<T>) load(type, id).value;
+    }
+
+    @Override
+    public <T> Optional<T> get(EntityTypeKey<RecordCommand<T>> type, String id) {
+        return valueOf(type, id);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The constraint is one of these records.
+    public <T> Optional<T> find(Unique<T> unique, Key key) {
+        Predicate<T> hasKey = value -> unique.keyOf(value).equals(Optional.of(key));
+        requireUnaffected("find", unique.typeKey(), (id, value) -> hasKey.test((T) value));
+        return reads.lookup(unique, key)
+                .<T>flatMap(id -> valueOf(unique.typeKey(), id))
+                .filter(hasKey);
+    }
+
+    @Override
+    public <T> Map<String, T> list(ViewQuery<?> query) {
+        return recordsOf(query, rows(query));
+    }
+
+    @Override
+    public <T> Map<String, T> list(ViewQuery<?> query, int limit) {
+        return recordsOf(query, rows(query, limit));
+    }
+
+    @Override
+    public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query) {
+        return rows(query, OptionalInt.empty());
+    }
+
+    @Override
+    public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, int limit) {
+        return rows(query, OptionalInt.of(limit));
+    }
+
+    @SuppressWarnings("unchecked") // Only records are passed to the function.
+    private <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
+        View<Object, ?> view = (View<Object, ?>) query.view();
+        requireUnaffected(
+                "list",
+                view.typeKey(),
+                (id, value) -> view.rowsOf(id, value).stream().anyMatch(row -> query.selects(row.key())));
+        return reads.rows(query, limit);
+    }
+
+    private <T> Map<String, T> recordsOf(ViewQuery<?> query, List<? extends ViewRow<?>> rows) {
+        return recordsOf(
+                query.view().typeKey(),
+                rows.stream().map(ViewRow::entityId).distinct().toList());
+    }
+
+    @Override
+    public <T> Map<String, T> all(EntityTypeKey<RecordCommand<T>> type) {
+        requireUnaffected("list all records", type, (id, value) -> true);
+        return recordsOf(type, reads.entityIds(type));
+    }
+
+    /** Reads the records of a protected query. If one has gone since, the commit finds that conflict. */
+    private <T> Map<String, T> recordsOf(EntityTypeKey<?> type, List<String> ids) {
+        List<String> unknown = ids.stream()
+                .filter(id -> !records.containsKey(new Id(type, id)))
+                .toList();
+        List<Object> replies =
+                reads.readProtected(type, unknown.stream().map(this::<T>getOf).toList());
+        for (int i = 0; i < unknown.size(); i++) {
+            records.put(new Id(type, unknown.get(i)), known(replies.get(i)));
+        }
+        Map<String, T> found = new LinkedHashMap<>();
+        ids.forEach(id -> this.<T>valueOf(type, id).ifPresent(value -> found.put(id, value)));
+        return Collections.unmodifiableMap(found);
+    }
+
+    @Override
+    public <T> Pending<Done> create(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
+        Pending<Done> done = writes.create(type, id, value);
+        onWritten(type, id, Optional.of(value));
+        return done;
+    }
+
+    private void onWritten(EntityTypeKey<?> type, String entityId, Optional<?> value) {
+        records.merge(
+                new Id(type, entityId),
+                new Known(Optional.empty(), "", value, true),
+                (earlier, added) -> new Known(earlier.before, earlier.version, value, true));
+    }
+
+    @Override
+    public <T> Optional<T> update(EntityTypeKey<RecordCommand<T>> type, String id, UnaryOperator<T> change) {
+        return get(type, id).map(stored -> {
+            T value = Objects.requireNonNull(
+                    change.apply(stored), "The function of an update returned null. Use delete to remove a record");
+            Known known = load(type, id);
+            Optional<T> received = known.isWritten || completeVersions.contains(known.version)
+                    ? Optional.empty()
+                    : Optional.of(stored);
+            writes.add(
+                    type,
+                    id,
+                    new RecordCommand.Replace<>(RecordCommand.Replace.ANY_VERSION, received, value, client.noReplyTo()),
+                    true);
+            onWritten(type, id, Optional.of(value));
+            return value;
+        });
+    }
+
+    @Override
+    public <T> void put(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
+        Objects.requireNonNull(value, "The record to put is null");
+        if (update(type, id, stored -> value).isEmpty()) {
+            create(type, id, value);
+        }
+    }
+
+    @Override
+    public <T> boolean delete(EntityTypeKey<RecordCommand<T>> type, String id) {
+        boolean exists = get(type, id).isPresent();
+        if (exists) {
+            writes.add(type, id, new RecordCommand.Delete<>(client.noReplyTo()), true);
+            onWritten(type, id, Optional.empty());
+        }
+        return exists;
+    }
+}

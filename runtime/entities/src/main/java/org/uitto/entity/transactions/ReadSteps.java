@@ -1,0 +1,170 @@
+package org.uitto.entity.transactions;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import org.uitto.concurrent.internal.StageResults;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityPage;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.entity.View;
+import org.uitto.entity.ViewPage;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.transaction.RangeCommand;
+import org.uitto.entity.internal.unique.UniqueCommand;
+import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+
+/** Runs the reads of one attempt, and keeps the steps that check them at its commit. Not thread-safe. */
+final class ReadSteps {
+    private static final byte[] NOT_COMPARED = {};
+    private static final TransactionSender.HeaderFactory READ =
+            TransactionKey.NONE.reading(Transact.Mode.READ, List.of());
+
+    /** The leader holds the replies of parallel reads in memory. */
+    private static final int MAX_PARALLEL_READS = 50;
+
+    final List<TransactionStep> steps = new ArrayList<>(4);
+    final List<byte[]> hashes = new ArrayList<>(4);
+    private final TransactionClient client;
+    private final Duration timeout;
+
+    ReadSteps(TransactionClient client, Duration timeout) {
+        this.client = client;
+        this.timeout = timeout;
+    }
+
+    /** Returns whether the attempt has seen a single moment, so that there is nothing to check unless it writes. */
+    boolean isAtomic() {
+        return hashes.isEmpty() || (hashes.size() == 1 && hashes.get(0).length > 0);
+    }
+
+    /** Returns the reply to a command, which the commit must get again. */
+    Object read(EntityTypeKey<?> type, EntityCommand<?> command) {
+        WriteSteps.requireRoom(steps.size(), "reads");
+        TransactionStep step = client.step(type, command);
+        TransactionOutcome outcome = await(send(step));
+        add(step, outcome.header().bytes());
+        return outcome.values().get(0);
+    }
+
+    private void add(TransactionStep step, byte[] hash) {
+        if (!steps.isEmpty()) {
+            client.sender.requireOneLog(steps.get(0), step);
+        }
+        steps.add(step);
+        hashes.add(hash);
+    }
+
+    private CompletionStage<TransactionOutcome> send(TransactionStep step) {
+        return client.sender.send(List.of(step), Transact.Mode.READ, READ, timeout);
+    }
+
+    <T> T await(CompletionStage<T> request) {
+        return client.awaitRead(request, timeout);
+    }
+
+    /** Returns the replies to commands for entities that a query protects. */
+    List<Object> readProtected(EntityTypeKey<?> type, List<? extends EntityCommand<?>> commands) {
+        List<Object> replies = new ArrayList<>(commands.size());
+        for (int first = 0; first < commands.size(); first += MAX_PARALLEL_READS) {
+            List<CompletionStage<TransactionOutcome>> sent =
+                    commands.subList(first, Math.min(commands.size(), first + MAX_PARALLEL_READS)).stream()
+                            .map(command -> send(client.step(type, command)))
+                            .toList();
+            await(StageResults.all(sent))
+                    .forEach(outcome -> replies.add(outcome.values().get(0)));
+        }
+        return replies;
+    }
+
+    private RangeCommand.Mark watch(EntityTypeKey<?> type) {
+        WriteSteps.requireRoom(steps.size(), "reads");
+        return (RangeCommand.Mark) await(send(client.step(type, new RangeCommand.Watch<>(client.noReplyTo()))))
+                .values()
+                .get(0);
+    }
+
+    private void protect(
+            EntityTypeKey<?> type,
+            RangeCommand.Mark mark,
+            Optional<RangeCommand.Selection> view,
+            List<String> entityIds) {
+        add(client.step(type, new RangeCommand.Check<>(mark, view, entityIds, client.noReplyTo())), NOT_COMPARED);
+    }
+
+    /** Runs a query and protects its range. Without a limit, it must have at most one page. */
+    <Value> List<ViewRow<Value>> rows(ViewQuery<Value> given, OptionalInt limit) {
+        ViewRange range = given.rangeInTransaction();
+        ViewQuery<Value> query = given.withConsistency(Consistency.linearizable());
+        View<?, ?> view = query.view();
+        RangeCommand.Mark mark = watch(view.typeKey());
+        ViewPage<Value> page = await(query.page(limit.orElse(ViewQuery.MAX_PAGE_ROWS), timeout));
+        List<ViewRow<Value>> rows = page.rows();
+        boolean hasMore = page.next().isPresent()
+                && (limit.isPresent()
+                        || !await(query.page(1, page.next(), timeout)).rows().isEmpty());
+        if (hasMore && limit.isEmpty()) {
+            throw tooMany("rows of the " + view);
+        }
+        byte[] lastKey = hasMore ? rows.get(rows.size() - 1).key().toBytes() : NOT_COMPARED;
+        protect(
+                view.typeKey(),
+                mark,
+                Optional.of(RangeCommand.Selection.of(view, range, lastKey)),
+                rows.stream().map(ViewRow::entityId).distinct().toList());
+        return rows;
+    }
+
+    /** Lists all entities of a type, and protects the whole type. */
+    List<String> entityIds(EntityTypeKey<?> type) {
+        RangeCommand.Mark mark = watch(type);
+        Set<String> ids = new TreeSet<>();
+        Optional<String> next = Optional.empty();
+        do {
+            EntityPage page = await(client.sharding.entityIds(type, next, ViewQuery.MAX_PAGE_ROWS, timeout));
+            ids.addAll(page.entityIds());
+            next = page.next();
+            if (ids.size() > ViewQuery.MAX_PAGE_ROWS) {
+                throw tooMany("records of " + type.name());
+            }
+        } while (next.isPresent());
+        protect(type, mark, Optional.empty(), List.of());
+        return List.copyOf(ids);
+    }
+
+    private static IllegalStateException tooMany(String subject) {
+        return new IllegalStateException("A transaction cannot read more than " + ViewQuery.MAX_PAGE_ROWS + " "
+                + subject + " at once. Use list with a limit; see \"Large cascades\" in docs/guide/transactions.md.");
+    }
+
+    /** Returns the owner of a unique key, and protects that result. */
+    Optional<String> lookup(Unique<?> unique, Key key) {
+        var lookup = new UniqueCommand.Lookup<>(
+                unique.name(), unique.version(), key.toBytes(), client.<UniqueCommand.Owner>noReplyTo());
+        UniqueCommand.Owner owner = (UniqueCommand.Owner) read(unique.typeKey(), lookup);
+        if (!owner.delay().isEmpty()) {
+            // This waits for the index. The commit then finds another reply, so the function runs again.
+            return await(client.sharding.lookup(unique, key, timeout));
+        }
+        return Optional.of(owner.entityId()).filter(id -> !id.isEmpty());
+    }
+
+    /** Names what has changed in a conflict. */
+    String subjectOf(TransactionOutcome conflict) {
+        TransactionStep step = steps.get(conflict.header().step());
+        return conflict.header().entityId().isEmpty()
+                ? step.target()
+                : TransactionStep.describe(step.type(), conflict.header().entityId());
+    }
+}

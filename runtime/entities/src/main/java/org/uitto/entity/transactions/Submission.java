@@ -1,0 +1,92 @@
+package org.uitto.entity.transactions;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+
+/** One call of {@link Transactions#submit}. */
+record Submission<Reply>(
+        TransactionClient client,
+        TransactionKey key,
+        Duration timeout,
+        Function<Writes, Pending<Reply>> function,
+        CompletableFuture<Reply> result) {
+    /** Completes the call with the outcome of its key, or else runs {@code next}. */
+    void unlessStored(boolean isFresh, Runnable next) {
+        client.sender
+                .lookUp(key.reading(Transact.Mode.CHECK, List.of()), isFresh, timeout)
+                .whenCompleteAsync(
+                        (stored, failure) -> {
+                            if (failure != null) {
+                                Throwable cause = StageFailures.causeOf(failure);
+                                result.completeExceptionally(
+                                        cause instanceof ReplicationException.UnknownOutcome unknown
+                                                ? TransactionClient.unread(unknown)
+                                                : cause);
+                            } else if (stored.isPresent()) {
+                                complete(() -> repeated(stored.get()));
+                            } else {
+                                next.run();
+                            }
+                        },
+                        client.callbacks);
+    }
+
+    void send() {
+        WriteSteps writes = new WriteSteps(client);
+        Pending<Reply> reply;
+        TransactionSender.HeaderFactory header;
+        try {
+            reply = Objects.requireNonNull(
+                    writes.collect(() -> function.apply(writes)),
+                    "The function of submit returned null. Return the Pending of one of its writes");
+            header = key.committing(List.of(), writes, reply, client.results);
+        } catch (Throwable thrown) {
+            Throwable failure = ApplicationExceptionPolicy.contain(thrown);
+            if (key.isPresent()) {
+                unlessStored(
+                        true,
+                        () -> result.completeExceptionally(failure)); // Another call may have committed it meanwhile.
+            } else {
+                result.completeExceptionally(failure);
+            }
+            return;
+        }
+        client.sender
+                .send(writes.steps, Transact.Mode.COMMIT, header, timeout)
+                .whenCompleteAsync(
+                        (outcome, failure) -> {
+                            if (failure != null) {
+                                result.completeExceptionally(failure);
+                            } else if (outcome.kind() == TransactionOutcome.Kind.REPEATED) {
+                                complete(() -> repeated(outcome));
+                            } else {
+                                complete(() -> {
+                                    writes.complete(outcome);
+                                    return reply.get();
+                                });
+                            }
+                        },
+                        client.callbacks);
+    }
+
+    private Reply repeated(TransactionOutcome stored) {
+        return TransactionKey.<Pending<Reply>>resultOf(stored, client.results).get();
+    }
+
+    private void complete(Supplier<Reply> reply) {
+        try {
+            result.complete(reply.get());
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+        }
+    }
+}

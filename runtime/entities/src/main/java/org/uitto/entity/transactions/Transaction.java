@@ -1,0 +1,66 @@
+package org.uitto.entity.transactions;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.DoNotInherit;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.ViewRow;
+import org.uitto.entity.records.RecordCommand;
+
+/**
+ * One attempt of {@link Transactions#run}. Each read waits for the leader, and is checked again at the commit. Valid only inside the function; not thread-safe.
+ *
+ * <p>{@link #get} sees the attempt's own writes to records. Any other read throws an {@link IllegalStateException} after a write that could change its result.
+ */
+@DoNotInherit
+public interface Transaction extends Writes {
+    /** Runs a command that persists nothing. The transaction commits only if its reply is still the same. */
+    <Command, Reply> Reply read(EntityRef<Command> entity, Function<ActorRef<Reply>, Command> command);
+
+    /** Reads a record. */
+    <T> Optional<T> get(EntityTypeKey<RecordCommand<T>> type, String id);
+
+    /** Reads the record that has a unique key. An empty result is protected too. */
+    <T> Optional<T> find(Unique<T> unique, Key key);
+
+    /**
+     * Reads the records of the rows that a query selects, by id and in its order. No row may enter or leave its range before the commit.
+     *
+     * @param <T> the record class of the view's type
+     * @throws IllegalStateException if there are more than {@value ViewQuery#MAX_PAGE_ROWS} rows, or the query has {@code skip} or {@code skipFailed}
+     */
+    <T> Map<String, T> list(ViewQuery<?> query);
+
+    /** Like {@link #list(ViewQuery)}, for the first 1 to {@value ViewQuery#MAX_PAGE_ROWS} rows. It protects the range up to the key of the last. */
+    <T> Map<String, T> list(ViewQuery<?> query, int limit);
+
+    /** Like {@link #list(ViewQuery)}, but returns the rows, and so works for any entities. */
+    <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query);
+
+    /** Like {@link #list(ViewQuery, int)}, but returns the rows. */
+    <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, int limit);
+
+    /**
+     * Reads all records of a small type, in the order of their ids. Any change of the type before the commit is a conflict.
+     *
+     * @throws IllegalStateException if there are more than {@value ViewQuery#MAX_PAGE_ROWS}
+     */
+    <T> Map<String, T> all(EntityTypeKey<RecordCommand<T>> type);
+
+    /** Replaces a record with the result of a function, which must not modify its argument, and returns that; empty if the id has no record. */
+    <T> Optional<T> update(EntityTypeKey<RecordCommand<T>> type, String id, UnaryOperator<T> change);
+
+    /** Stores a record, whether or not the id has one. */
+    <T> void put(EntityTypeKey<RecordCommand<T>> type, String id, T value);
+
+    /** Deletes a record, and returns whether it existed. */
+    <T> boolean delete(EntityTypeKey<RecordCommand<T>> type, String id);
+}

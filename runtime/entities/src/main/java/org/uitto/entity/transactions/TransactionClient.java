@@ -1,0 +1,134 @@
+package org.uitto.entity.transactions;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.transaction.TransactionScope;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.idempotency.ResultCodec;
+
+/** What the transactions of one process share. Thread-safe. */
+final class TransactionClient implements Extension {
+    static final ExtensionId<TransactionClient> ID = new ExtensionId<>() {
+        @Override
+        public TransactionClient createExtension(ActorSystem<?> system) {
+            return new TransactionClient(new EntityNode(system), TransactionClient::block);
+        }
+    };
+
+    /** Added to the time for which Uitto retries a command, so that a failure names its cause. */
+    private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(5);
+
+    final EntityNode node;
+    final ClusterSharding sharding;
+    final Duration defaultTimeout;
+    final TransactionSender sender;
+    final ResultCodec results;
+    final EntityTurns turns = new EntityTurns();
+    final Executor callbacks;
+    private final ActorRef<Object> noReplyTo;
+    private final BiConsumer<CompletableFuture<?>, Duration> waiter;
+
+    /** @param waiter returns when a future is complete, or after a time */
+    TransactionClient(EntityNode node, BiConsumer<CompletableFuture<?>, Duration> waiter) {
+        ActorSystem<?> system = node.system();
+        this.node = node;
+        this.waiter = waiter;
+        this.sharding = ClusterSharding.get(system);
+        this.defaultTimeout = system.settings()
+                .config()
+                .getDuration("uitto.proxy.give-up-after")
+                .plus(TIMEOUT_MARGIN);
+        this.sender = new TransactionSender(node, defaultTimeout);
+        this.results = new ResultCodec(system);
+        this.callbacks = system.classicSystem().dispatchers().lookup("uitto.callback-dispatcher");
+        this.noReplyTo = system.ignoreRef();
+    }
+
+    /** Returns the reply-to reference of a step. The leader takes the reply from the handler's effect. */
+    <Reply> ActorRef<Reply> noReplyTo() {
+        return noReplyTo.narrow();
+    }
+
+    TransactionStep step(EntityTypeKey<?> type, EntityCommand<?> command) {
+        return new TransactionStep(sharding.groupsOf(type), type, command);
+    }
+
+    /** Waits for at most {@code limit}, and returns whether {@code future} is complete. A simulation runs other code on this thread meanwhile. */
+    boolean waitFor(CompletableFuture<?> future, Duration limit) {
+        boolean wasInside = TransactionScope.set(false);
+        try {
+            waiter.accept(future, limit);
+        } finally {
+            TransactionScope.set(wasInside);
+        }
+        return future.isDone();
+    }
+
+    /** Returns the result of a request with this timeout, or throws its failure. */
+    <T> T await(CompletionStage<T> request, Duration timeout) {
+        CompletableFuture<T> result = CompletionStageConverter.direct(request).toCompletableFuture();
+        // It may first wait for its route. Its timers end with the actor system.
+        if (!waitFor(result, timeout.multipliedBy(2).plus(TIMEOUT_MARGIN))) {
+            throw (Thread.currentThread().isInterrupted()
+                            ? new ReplicationException.UnknownOutcome(
+                                    "The transaction was interrupted. It may still take effect.")
+                            : TransactionSender.timedOut(timeout))
+                    .withCaller();
+        }
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            Throwable cause = StageFailures.causeOf(e);
+            if (cause instanceof TimeoutException) {
+                throw TransactionSender.timedOut(timeout).withCaller();
+            }
+            throw cause instanceof ReplicationException own
+                    ? own.withCaller()
+                    : cause instanceof IllegalStateException misuse
+                            ? new IllegalStateException(misuse.getMessage(), misuse)
+                            : e;
+        }
+    }
+
+    /** Like {@link #await}, for a request that changes nothing, and so has no unknown outcome. */
+    <T> T awaitRead(CompletionStage<T> request, Duration timeout) {
+        try {
+            return await(request, timeout);
+        } catch (ReplicationException.UnknownOutcome e) {
+            throw unread(e).withCaller();
+        }
+    }
+
+    static ReplicationException unread(ReplicationException.UnknownOutcome cause) {
+        return new ReplicationException.NotLeader(
+                "This call of the transaction had no effect, because one of its reads has failed: "
+                        + String.valueOf(cause.getMessage()).replaceFirst("\\. It may still take effect.*", ""));
+    }
+
+    private static void block(CompletableFuture<?> future, Duration limit) {
+        try {
+            future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // The caller examines the future.
+        }
+    }
+}

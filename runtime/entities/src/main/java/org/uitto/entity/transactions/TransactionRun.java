@@ -1,0 +1,162 @@
+package org.uitto.entity.transactions;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.text.internal.Durations;
+
+/** One call of {@link Transactions#run}, with all its attempts. Not thread-safe. */
+final class TransactionRun<R> {
+    private final TransactionClient client;
+    private final TransactionKey key;
+    private final Duration timeout;
+    private final Function<Transaction, R> function;
+    private final long startNanos;
+    private final Set<String> completeVersions = new HashSet<>();
+    private EntityTurns.@Nullable Turn turn;
+
+    TransactionRun(TransactionClient client, TransactionKey key, Duration timeout, Function<Transaction, R> function) {
+        this.client = client;
+        this.key = key;
+        this.timeout = timeout;
+        this.function = function;
+        this.startNanos = client.node.nanoTime();
+    }
+
+    R run() {
+        try {
+            TransactionOutcome stored = lookUp(false);
+            return stored == null ? attempts() : TransactionKey.resultOf(stored, client.results);
+        } finally {
+            if (turn != null) {
+                turn.end();
+            }
+        }
+    }
+
+    private @Nullable TransactionOutcome lookUp(boolean isFresh) {
+        return key.isPresent()
+                ? client.awaitRead(
+                                client.sender.lookUp(key.reading(Transact.Mode.CHECK, List.of()), isFresh, timeout),
+                                timeout)
+                        .orElse(null)
+                : null;
+    }
+
+    private R attempts() {
+        while (true) {
+            Attempt attempt = new Attempt(client, timeout, completeVersions);
+            R result = null;
+            TransactionOutcome outcome = null;
+            try {
+                result = attempt.writes.collect(() -> function.apply(attempt));
+            } catch (Throwable thrown) {
+                outcome = excuseFor(ApplicationExceptionPolicy.contain(thrown), attempt);
+                if (outcome == null) {
+                    throw thrown;
+                }
+            }
+            outcome = outcome == null ? commit(attempt, result) : outcome;
+            if (outcome.kind() == TransactionOutcome.Kind.REPEATED) {
+                return TransactionKey.resultOf(outcome, client.results);
+            } else if (outcome.kind() == TransactionOutcome.Kind.CONFLICT) {
+                awaitTurn(attempt.reads.subjectOf(outcome));
+            } else if (!needsNoCopy(outcome, attempt)) {
+                complete(attempt, outcome);
+                return nullable(result);
+            }
+        }
+    }
+
+    @SuppressWarnings("NullAway") // A function may return null.
+    private static <R> R nullable(@Nullable R result) {
+        return result;
+    }
+
+    private static void complete(Attempt attempt, TransactionOutcome outcome) {
+        try {
+            attempt.writes.complete(outcome);
+        } catch (ReplicationException refusal) {
+            throw refusal.withCaller();
+        }
+    }
+
+    /** Returns the conflict or the stored outcome because of which a failure of the function does not count; null if it does. */
+    private @Nullable TransactionOutcome excuseFor(Throwable failure, Attempt attempt) {
+        if (failure instanceof ReplicationException && !(failure instanceof ReplicationException.Rejected)) {
+            return null; // The log is unavailable.
+        } else if (attempt.reads.steps.isEmpty()) {
+            return lookUp(true);
+        }
+        // Even a single read may have led to a later one that has failed.
+        TransactionOutcome outcome = check(attempt);
+        return outcome.kind() == TransactionOutcome.Kind.DONE ? null : outcome;
+    }
+
+    private TransactionOutcome check(Attempt attempt) {
+        return client.awaitRead(
+                client.sender.send(
+                        attempt.reads.steps,
+                        Transact.Mode.CHECK,
+                        key.reading(Transact.Mode.CHECK, attempt.reads.hashes),
+                        timeout),
+                timeout);
+    }
+
+    private TransactionOutcome commit(Attempt attempt, @Nullable R result) {
+        if (attempt.writes.steps.isEmpty() && !key.isPresent()) {
+            return attempt.reads.isAtomic() ? TransactionOutcome.done(List.of()) : check(attempt);
+        }
+        List<TransactionStep> steps = new ArrayList<>(attempt.reads.steps);
+        steps.addAll(attempt.writes.steps);
+        var header = key.committing(attempt.reads.hashes, attempt.writes, result, client.results);
+        return client.await(
+                steps.isEmpty()
+                        ? client.sender.sendKey(header, timeout)
+                        : client.sender.send(steps, Transact.Mode.COMMIT, header, timeout),
+                timeout);
+    }
+
+    /** Returns whether an update was refused only because this release reads its record differently, without losing a field. */
+    private boolean needsNoCopy(TransactionOutcome outcome, Attempt attempt) {
+        if (outcome.kind() != TransactionOutcome.Kind.REFUSED
+                || !(outcome.values().get(0) instanceof RecordCommand.CopyDiffers<?> differs)) {
+            return false;
+        } else if (!differs.unknownFields().isEmpty()) {
+            throw new ReplicationException.Rejected("The transaction had no effect, because its update of "
+                            + attempt.writes.steps.get(outcome.header().step()).target()
+                            + " could lose the values of " + differs.unknownFields()
+                            + ", which this process reads differently than the leader. If the function modifies a record, store a changed copy instead."
+                            + " Otherwise deploy the same release on both.")
+                    .withCaller();
+        }
+        return completeVersions.add(differs.current().version());
+    }
+
+    /** Holds one turn at a time, so that no two calls wait for each other. */
+    private void awaitTurn(String entity) {
+        if (turn == null || !turn.entity.equals(entity)) {
+            if (turn != null) {
+                turn.end();
+            }
+            turn = client.turns.take(entity);
+        }
+        Duration remaining = timeout.minusNanos(client.node.nanoTime() - startNanos);
+        if (remaining.isNegative() || !client.waitFor(turn.start, remaining)) {
+            throw new ReplicationException.Conflict(
+                            "The transaction had no effect, because " + entity + " has changed during each attempt for "
+                                    + Durations.format(timeout)
+                                    + ". Change a busy entity with write, without reading it, and keep the time out of the replies to reads; see docs/guide/transactions.md.")
+                    .withCaller();
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package org.uitto.entity.transactions;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.concurrent.internal.StageResults;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.transactions.LogRoutes.Route;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionCounters;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.text.internal.Durations;
+
+/**
+ * Sends the requests of a process's transactions to their logs, those with a common type in order. Its stages complete on any thread, and fail with a
+ * {@link ReplicationException} or a wrong use. Thread-safe.
+ */
+final class TransactionSender {
+    private static final Duration MOVE_DELAY = Duration.ofMillis(200);
+    private static final Duration MAX_AGE_OF_LOGS = Duration.ofSeconds(10);
+
+    /** Creates the header of a request. */
+    interface HeaderFactory {
+        Transact.Header with(ActorRef<TransactionOutcome> replyTo);
+    }
+
+    private record Request(List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {}
+
+    /** A request whose routes were unknown, or that follows such a one. */
+    private record Waiting(
+            Request request,
+            Map<EntityTypeRouter, CompletableFuture<Route>> routes,
+            CompletableFuture<Void> ready,
+            CompletableFuture<TransactionOutcome> result) {}
+
+    private record Logs(List<String> groups, long atNanos) {}
+
+    private final EntityNode node;
+    private final LogRoutes routes;
+    private final TransactionCounters counters;
+
+    /** Guarded by this object's lock. */
+    private final List<Waiting> waiting = new ArrayList<>();
+
+    private volatile boolean hasWaiting;
+    private volatile Logs logs = new Logs(List.of(), 0);
+
+    TransactionSender(EntityNode node, Duration routeTimeout) {
+        this.node = node;
+        this.routes = new LogRoutes(routeTimeout);
+        this.counters = TransactionCounters.of(node.system());
+    }
+
+    /** Sends a request with at least one step. */
+    CompletionStage<TransactionOutcome> send(
+            List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {
+        Request request = new Request(steps, mode, header, timeout);
+        CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
+        send(request, result);
+        return result;
+    }
+
+    private void send(Request request, CompletableFuture<TransactionOutcome> result) {
+        if (!hasWaiting && dispatch(request, routes::find, result)) {
+            return;
+        }
+        Map<EntityTypeRouter, CompletableFuture<Route>> own = new LinkedHashMap<>();
+        request.steps.forEach(
+                step -> own.computeIfAbsent(step.router(), router -> routes.resolve(router, step.type())));
+        CompletableFuture<Void> ready = CompletableFuture.allOf(own.values().toArray(CompletableFuture<?>[]::new));
+        Waiting added = new Waiting(request, own, ready, result);
+        synchronized (this) {
+            waiting.add(added);
+            hasWaiting = true;
+        }
+        var unused = ready.whenComplete((done, failure) -> sendReady());
+        node.schedule(request.timeout, () -> expire(added));
+    }
+
+    private synchronized void expire(Waiting request) {
+        if (waiting.remove(request)) {
+            request.result.completeExceptionally(notSent(
+                    request.request, "no leader has replied within " + Durations.format(request.request.timeout)));
+            sendReady();
+        }
+    }
+
+    private synchronized void sendReady() {
+        Set<EntityTypeRouter> delayed = new HashSet<>();
+        for (Waiting each : List.copyOf(waiting)) {
+            if (!each.ready.isDone() || !Collections.disjoint(delayed, each.routes.keySet())) {
+                delayed.addAll(each.routes.keySet());
+            } else if (waiting.remove(each)) {
+                try {
+                    each.ready.join();
+                    dispatch(
+                            each.request,
+                            router -> Objects.requireNonNull(each.routes.get(router))
+                                    .join(),
+                            each.result);
+                } catch (CompletionException e) {
+                    Throwable cause = StageFailures.causeOf(e);
+                    each.result.completeExceptionally(
+                            cause instanceof ReplicationException known && known.isWithoutEffect()
+                                    ? cause
+                                    : notSent(each.request, String.valueOf(cause.getMessage())));
+                }
+            }
+        }
+        hasWaiting = !waiting.isEmpty();
+    }
+
+    private static ReplicationException notSent(Request request, String reason) {
+        return new ReplicationException.NotLeader("The transaction was not sent, because the log of "
+                + request.steps.stream()
+                        .map(step -> step.type().name())
+                        .distinct()
+                        .toList() + " is unknown: " + reason);
+    }
+
+    /** Returns false if a route is unknown. */
+    private boolean dispatch(
+            Request request,
+            Function<EntityTypeRouter, @Nullable Route> routeOf,
+            CompletableFuture<TransactionOutcome> result) {
+        List<InPart> steps = new ArrayList<>(request.steps.size());
+        String log = null;
+        for (TransactionStep step : request.steps) {
+            Route route = routeOf.apply(step.router());
+            if (route == null) {
+                return false;
+            } else if (route.log().isEmpty()
+                    || (log != null && !log.equals(route.log().get()))) {
+                result.completeExceptionally(
+                        outsideOfLog(step.type(), route, request.steps.get(0).type(), log));
+                return true;
+            }
+            log = route.log().get();
+            steps.add(new InPart(route.part(), step.command()));
+        }
+        ask(Objects.requireNonNull(log), steps, request, result);
+        return true;
+    }
+
+    /** Throws unless the types of these steps are in one log, as far as that is known. */
+    void requireOneLog(TransactionStep first, TransactionStep next) {
+        Route ofFirst = routes.find(first.router());
+        Route ofNext = routes.find(next.router());
+        if (ofFirst != null && ofNext != null && !ofFirst.log().equals(ofNext.log())) {
+            throw outsideOfLog(next.type(), ofNext, first.type(), ofFirst.log().orElseThrow());
+        }
+    }
+
+    private static IllegalStateException outsideOfLog(
+            EntityTypeKey<?> type, Route route, EntityTypeKey<?> first, @Nullable String logOfFirst) {
+        return new IllegalStateException(
+                "The transaction had no effect, because its entity types must be in one shared log, but " + type.name()
+                        + route.log().map(log -> " is in " + log).orElse(" has its own group")
+                        + (logOfFirst == null ? "" : ", and " + first.name() + " is in " + logOfFirst)
+                        + ". Set uitto.entities.shared-log before a type is created, or move it with \"uitto move "
+                        + type.name() + " --to LOG\"; see docs/guide/transactions.md.");
+    }
+
+    private void ask(String log, List<InPart> steps, Request request, CompletableFuture<TransactionOutcome> result) {
+        long startNanos = node.nanoTime();
+        AskPattern.<Object, TransactionOutcome>ask(
+                        node.ref(log),
+                        replyTo -> new Transact(request.header.with(replyTo), steps),
+                        request.timeout,
+                        node.system().scheduler())
+                .whenCompleteAsync(
+                        (outcome, failure) -> {
+                            if (failure == null) {
+                                count(log, request.mode, outcome.kind());
+                                result.complete(outcome);
+                            } else {
+                                onFailure(
+                                        log,
+                                        request,
+                                        StageFailures.causeOf(failure),
+                                        request.timeout.minusNanos(node.nanoTime() - startNanos),
+                                        result);
+                            }
+                        },
+                        Runnable::run);
+    }
+
+    private void count(String log, Transact.Mode mode, TransactionOutcome.Kind kind) {
+        if (kind == TransactionOutcome.Kind.CONFLICT) {
+            counters.ofLog(log).conflicts().increment();
+        } else if (kind == TransactionOutcome.Kind.REFUSED) {
+            counters.ofLog(log).refusals().increment();
+        } else if (kind == TransactionOutcome.Kind.DONE && mode == Transact.Mode.COMMIT) {
+            counters.ofLog(log).commits().increment();
+        }
+    }
+
+    private void onFailure(
+            String log,
+            Request request,
+            Throwable cause,
+            Duration remaining,
+            CompletableFuture<TransactionOutcome> result) {
+        if (cause instanceof ReplicationException.SlicesMoved && remaining.compareTo(MOVE_DELAY.multipliedBy(2)) > 0) {
+            request.steps.forEach(step -> routes.forget(step.router()));
+            node.schedule(
+                    MOVE_DELAY,
+                    () -> send(
+                            new Request(request.steps, request.mode, request.header, remaining.minus(MOVE_DELAY)),
+                            result));
+            return;
+        } else if (cause instanceof ReplicationException.Rejected && request.mode == Transact.Mode.COMMIT) {
+            counters.ofLog(log).refusals().increment();
+        }
+        result.completeExceptionally(cause instanceof TimeoutException ? timedOut(request.timeout) : cause);
+    }
+
+    static ReplicationException timedOut(Duration timeout) {
+        return new ReplicationException.UnknownOutcome("The transaction timed out after " + Durations.format(timeout)
+                + ". It may still take effect, so repeat it only with the same idempotency key.");
+    }
+
+    /**
+     * Sends a request without steps to every log, and returns the outcome that one has stored for its key.
+     *
+     * @param isFresh whether to ask the nodes for their logs even if they were asked recently
+     */
+    CompletionStage<Optional<TransactionOutcome>> lookUp(HeaderFactory header, boolean isFresh, Duration timeout) {
+        return logs(isFresh, timeout)
+                .thenCompose(groups -> StageResults.all(groups.stream()
+                        .map(log -> sendTo(log, Transact.Mode.CHECK, header, timeout))
+                        .toList()))
+                .thenApply(all -> all.stream()
+                        .filter(outcome -> outcome.kind() == TransactionOutcome.Kind.REPEATED)
+                        .findFirst());
+    }
+
+    /** Commits a transaction that has only a key, in the first log. */
+    CompletionStage<TransactionOutcome> sendKey(HeaderFactory header, Duration timeout) {
+        return logs(false, timeout)
+                .thenCompose(groups -> groups.isEmpty()
+                        ? completedFuture(TransactionOutcome.done(List.of()))
+                        : sendTo(groups.get(0), Transact.Mode.COMMIT, header, timeout));
+    }
+
+    private CompletionStage<TransactionOutcome> sendTo(
+            String log, Transact.Mode mode, HeaderFactory header, Duration timeout) {
+        CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
+        ask(log, List.of(), new Request(List.of(), mode, header, timeout), result);
+        return result;
+    }
+
+    private CompletionStage<List<String>> logs(boolean isFresh, Duration timeout) {
+        Logs known = logs;
+        if (!isFresh && !known.groups.isEmpty() && node.nanoTime() - known.atNanos < MAX_AGE_OF_LOGS.toNanos()) {
+            return completedFuture(known.groups);
+        }
+        return node.sharedLogs(timeout).thenApply(groups -> {
+            logs = new Logs(groups, node.nanoTime());
+            return groups;
+        });
+    }
+}

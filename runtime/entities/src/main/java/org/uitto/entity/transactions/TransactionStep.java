@@ -1,0 +1,18 @@
+package org.uitto.entity.transactions;
+
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
+
+/** A command for the group of an entity type. */
+record TransactionStep(EntityTypeRouter router, EntityTypeKey<?> type, EntityCommand<?> command) {
+    /** Names its entity, or else its type. */
+    String target() {
+        return command instanceof ShardingEnvelope<?> envelope ? describe(type, envelope.entityId()) : type.name();
+    }
+
+    static String describe(EntityTypeKey<?> type, String entityId) {
+        return type.name() + " \"" + entityId + "\"";
+    }
+}

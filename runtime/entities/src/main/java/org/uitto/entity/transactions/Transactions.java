@@ -1,0 +1,152 @@
+package org.uitto.entity.transactions;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
+import org.uitto.Raft;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.transaction.TransactionScope;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.InvalidArgumentException;
+import org.uitto.replicated.internal.effect.KeyScope;
+import org.uitto.replicated.internal.effect.KeyedCommand;
+
+/**
+ * Runs transactions across the entities and records of one shared log, on any node or client. They are strictly serializable, and their events, timers, unique keys and
+ * {@code thenSend} messages are committed together or not at all. Immutable and thread-safe; see {@code docs/guide/transactions.md}.
+ *
+ * <pre>{@code
+ * CompletionStage<Balance> left = transactions.submit(tx -> {
+ *     tx.write(bert, replyTo -> new Deposit(30, replyTo));
+ *     return tx.write(anna, replyTo -> new Withdraw(30, replyTo));
+ * });
+ * }</pre>
+ *
+ * <p>A call fails with a {@link ReplicationException}, with what its function has thrown, or with an {@link IllegalStateException} for a wrong use.
+ */
+public final class Transactions {
+    private static final int MAX_KEY_LENGTH = 255;
+
+    private final TransactionClient client;
+    private final Duration timeout;
+    private final String key;
+    private final String fingerprint;
+
+    private Transactions(TransactionClient client, Duration timeout, String key, String fingerprint) {
+        this.client = client;
+        this.timeout = timeout;
+        this.key = key;
+        this.fingerprint = fingerprint;
+    }
+
+    private Transactions(TransactionClient client) {
+        this(client, client.defaultTimeout, "", "");
+    }
+
+    /** Returns the transactions of {@code system}. The timeout is {@code uitto.proxy.give-up-after} plus 5 s, which is 15 s by default. */
+    public static Transactions of(ActorSystem<?> system) {
+        return new Transactions(TransactionClient.ID.apply(system));
+    }
+
+    /**
+     * Returns the transactions of one process of a simulation. Not for users.
+     *
+     * @param waiter runs the simulation until a future is complete, but for at most the given time
+     * @hidden
+     */
+    @InternalApi
+    public static Transactions simulated(Raft raft, BiConsumer<CompletableFuture<?>, Duration> waiter) {
+        return new Transactions(new TransactionClient(new EntityNode(raft), waiter));
+    }
+
+    /** Returns a copy with another timeout. Each request waits that long, and {@link #run} starts no further attempt after it. */
+    public Transactions withTimeout(Duration limit) {
+        if (limit.toMillis() < 1) {
+            throw new InvalidArgumentException("The timeout must be at least 1 ms, but is " + limit.toMillis() + " ms");
+        }
+        return new Transactions(client, limit, key, fingerprint);
+    }
+
+    /**
+     * Returns a copy for one transaction, which takes effect once however often it is repeated within {@code uitto.idempotency.expire-after}. A repeat gets the first
+     * result, which must be serializable, and its function is not called. A transaction that fails without an effect stores no key.
+     *
+     * @param idempotencyKey 1 to 255 characters, which no other transaction of the cluster has
+     * @param requestFingerprint text that is equal only for repeats, such as the path and body of a request. Another causes {@link ReplicationException.IdempotencyKeyReused}
+     */
+    public Transactions withIdempotencyKey(String idempotencyKey, String requestFingerprint) {
+        if (idempotencyKey.isEmpty() || idempotencyKey.length() > MAX_KEY_LENGTH) {
+            throw new InvalidArgumentException("An idempotency key must have 1 to " + MAX_KEY_LENGTH
+                    + " characters, not " + idempotencyKey.length());
+        } else if (requestFingerprint.isEmpty()) {
+            throw new InvalidArgumentException("The fingerprint of a transaction must not be empty");
+        }
+        return new Transactions(client, timeout, idempotencyKey, requestFingerprint);
+    }
+
+    /** The results of the two methods differ in form, so neither repeats the other. */
+    private TransactionKey keyFor(String method) {
+        return key.isEmpty()
+                ? TransactionKey.NONE
+                : new TransactionKey(
+                        KeyScope.of(client.node.system()).qualify(key),
+                        KeyedCommand.hashOfFingerprint(method + " " + fingerprint));
+    }
+
+    private static void requireNotNested() {
+        if (TransactionScope.isInside()) {
+            throw new IllegalStateException(
+                    "Transactions cannot be nested. Pass tx to the code that starts this one, or start it afterwards.");
+        }
+    }
+
+    /**
+     * Commits commands, without blocking. It has no reads, and so no conflicts.
+     *
+     * @param function is called once, on this thread. With an idempotency key, it is called on another after the key was looked up, and must not block
+     * @return the reply of the write that the function has returned
+     */
+    public <Reply> CompletionStage<Reply> submit(Function<Writes, Pending<Reply>> function) {
+        requireNotNested();
+        TransactionKey own = keyFor("submit");
+        CompletableFuture<Reply> result = new CompletableFuture<>();
+        Submission<Reply> submission = new Submission<>(client, own, timeout, function, result);
+        if (own.isPresent()) {
+            submission.unlessStored(false, submission::send);
+        } else {
+            submission.send();
+        }
+        return result;
+    }
+
+    /**
+     * Runs a function that reads and writes, commits its writes, and returns its result. It blocks, so do not call it in an actor or a handler.
+     *
+     * @param function runs again if something that it has read has changed, so it must have no side effects. Its exception is thrown only if its reads still hold
+     * @throws ReplicationException.Conflict if that happens until the timeout
+     */
+    public <R> R run(Function<Transaction, R> function) {
+        requireNotNested();
+        return new TransactionRun<>(client, keyFor("run"), timeout, function).run();
+    }
+
+    /** Calls {@link #run} on a thread of {@code executor}, which it blocks. */
+    public <R> CompletionStage<R> runAsync(Executor executor, Function<Transaction, R> function) {
+        requireNotNested();
+        CompletableFuture<R> result = new CompletableFuture<>();
+        executor.execute(() -> {
+            try {
+                result.complete(run(function));
+            } catch (Throwable thrown) {
+                result.completeExceptionally(thrown);
+                ApplicationExceptionPolicy.contain(thrown);
+            }
+        });
+        return result;
+    }
+}

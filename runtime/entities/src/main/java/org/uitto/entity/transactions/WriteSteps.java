@@ -1,0 +1,128 @@
+package org.uitto.entity.transactions;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.internal.transaction.TransactionScope;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+
+/** The writes of one attempt, and their replies. Not thread-safe. */
+final class WriteSteps implements Writes {
+    final List<TransactionStep> steps = new ArrayList<>(4);
+    private final List<Pending<?>> replies = new ArrayList<>(4);
+    private final TransactionClient client;
+    private boolean isClosed;
+
+    WriteSteps(TransactionClient client) {
+        this.client = client;
+    }
+
+    @Override
+    public <Command, Reply> Pending<Reply> write(
+            EntityRef<Command> entity, Function<ActorRef<Reply>, Command> command) {
+        return add(entity.getTypeKey(), entity.getEntityId(), command.apply(client.noReplyTo()), false);
+    }
+
+    @Override
+    public <Command> Pending<Done> tell(EntityRef<Command> entity, Command command) {
+        return add(entity.getTypeKey(), entity.getEntityId(), command, true);
+    }
+
+    @Override
+    public <T> Pending<Done> create(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
+        return add(
+                type,
+                id,
+                new RecordCommand.Create<>(
+                        Objects.requireNonNull(value, "The record to create is null"), client.noReplyTo()),
+                true);
+    }
+
+    <Command, Reply> Pending<Reply> add(EntityTypeKey<Command> type, String id, Command command, boolean isTell) {
+        requireOpen();
+        requireRoom(steps.size(), "writes");
+        steps.add(client.step(type, new ShardingEnvelope<>(id, command)));
+        Pending<Reply> reply = new Pending<>(isTell);
+        replies.add(reply);
+        return reply;
+    }
+
+    static void requireRoom(int count, String kind) {
+        if (count >= MAX_STEPS) {
+            throw new IllegalStateException("A transaction can have at most " + MAX_STEPS + " " + kind
+                    + ". Divide the work into several; see \"Large cascades\" in docs/guide/transactions.md.");
+        }
+    }
+
+    void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("The function of this transaction has returned. Use tx only inside of it.");
+        }
+    }
+
+    /** Runs the function of the transaction, after which no step can be added. */
+    <R> R collect(Supplier<R> function) {
+        boolean wasInside = TransactionScope.set(true);
+        try {
+            return function.get();
+        } finally {
+            TransactionScope.set(wasInside);
+            isClosed = true;
+        }
+    }
+
+    /** Returns the write whose reply is needed for {@code result}, if there is one. */
+    int stepOf(@Nullable Object result) {
+        if (!(result instanceof Pending<?> pending)) {
+            return Transact.NO_STEP;
+        }
+        int step = replies.lastIndexOf(pending);
+        if (step < 0) {
+            throw new IllegalStateException(
+                    "The function of a transaction has returned the Pending of another transaction or attempt.");
+        }
+        return pending.isTell ? Transact.NO_STEP : step;
+    }
+
+    /** Passes on the replies of a commit, or throws its refusal. */
+    void complete(TransactionOutcome outcome) {
+        if (outcome.kind() == TransactionOutcome.Kind.REFUSED) {
+            throw refusal(outcome.header().step(), outcome.values().get(0));
+        }
+        for (int i = 0; i < replies.size(); i++) {
+            replies.get(i).complete(outcome.values().get(i));
+        }
+    }
+
+    /** Quotes no reply that may be a state. */
+    private ReplicationException refusal(int index, Object reply) {
+        TransactionStep step = steps.get(index);
+        Object command = ((ShardingEnvelope<?>) step.command()).message();
+        String reason;
+        if (command instanceof RecordCommand.Create) {
+            reason = "the record already exists";
+        } else if (reply instanceof StatusReply<?> status) {
+            reason = "it has replied with the error \"" + status.getError().getMessage() + "\"";
+        } else {
+            reason = "it has persisted nothing, and has not replied with StatusReply.success";
+        }
+        return new ReplicationException.Refused(
+                "The transaction had no effect, because " + step.target() + " has refused "
+                        + command.getClass().getName() + ": " + reason + ".",
+                index,
+                reply == TransactionOutcome.NoReply.INSTANCE ? Optional.empty() : Optional.of(reply));
+    }
+}

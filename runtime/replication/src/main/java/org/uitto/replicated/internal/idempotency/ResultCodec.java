@@ -1,0 +1,48 @@
+package org.uitto.replicated.internal.idempotency;
+
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.SizeLimit;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.codec.RoundTripCheck;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+
+/** Serializes the result of a transaction in its caller's process, like a reply. The leader stores it without its classes. Thread-safe. */
+public final class ResultCodec {
+    private static final SizeLimit LIMIT = new SizeLimit(Integer.MAX_VALUE, "uitto.kryo.limits.max-message-bytes");
+
+    private final ActorSystem<?> system;
+    private @Nullable ValueCodec codec;
+
+    public ResultCodec(ActorSystem<?> system) {
+        this.system = system;
+    }
+
+    private ValueCodec codec() {
+        codec = codec == null ? new ValueCodec(system) : codec;
+        return codec;
+    }
+
+    public synchronized byte[] write(Object result) {
+        try {
+            return codec().writeReply(result, LIMIT);
+        } catch (CodecException | RoundTripCheck.RoundTripException e) {
+            throw new IllegalStateException(
+                    "The transaction had no effect, because its idempotency key cannot store its result. "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    public synchronized Object read(byte[] bytes) {
+        try {
+            return codec().readReply(ByteString.fromArray(bytes));
+        } catch (CodecException e) {
+            throw new ReplicationException.AlreadyHandled(
+                    "The transaction with this idempotency key has taken effect before, but this process cannot read its result. "
+                            + e.getMessage());
+        }
+    }
+}

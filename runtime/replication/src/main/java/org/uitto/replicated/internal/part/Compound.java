@@ -1,0 +1,16 @@
+package org.uitto.replicated.internal.part;
+
+import java.util.List;
+import org.uitto.kryo.KryoSerializable;
+
+/** A value that contains several commands or replies, each of which is serialized and checked as if it were alone. Needs protocol version 7. */
+public interface Compound {
+    /** The remaining fields of a compound value. */
+    interface Header extends KryoSerializable {
+        Compound with(List<Object> values);
+    }
+
+    Header header();
+
+    List<?> values();
+}

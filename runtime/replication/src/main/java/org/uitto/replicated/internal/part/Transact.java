@@ -1,0 +1,127 @@
+package org.uitto.replicated.internal.part;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoSerializable;
+
+/** A request of a transaction to its shared log; see {@code docs/internals/mechanisms/transactions.md}. Immutable. */
+public final class Transact implements Compound {
+    /** The entity type whose part holds the idempotency keys of a log's transactions. */
+    public static final String KEYS_TYPE = "UittoTransactionKeys";
+
+    public static final String KEYS_PART = "entities-" + KEYS_TYPE;
+
+    public static final int NO_STEP = -1;
+
+    /** The purpose of a request. */
+    public enum Mode {
+        /** Runs one read, and returns its reply and the hash of that. */
+        READ,
+        /** Looks up the key, and repeats the reads. */
+        CHECK,
+        /** Also handles the writes, and stores the key. */
+        COMMIT
+    }
+
+    /**
+     * All but the steps.
+     *
+     * @param hashes one for each read, all of which precede the writes. An empty one is not compared
+     * @param key the idempotency key; empty for none
+     * @param resultStep the write whose reply is the result, counted from the first write; or {@link #NO_STEP}
+     * @param result the caller's encoding of the result, which the key stores
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    public record Header(
+            Mode mode,
+            List<byte[]> hashes,
+            String key,
+            long fingerprint,
+            int resultStep,
+            byte[] result,
+            ActorRef<TransactionOutcome> replyTo)
+            implements Compound.Header {
+        @Override
+        public Transact with(List<Object> values) {
+            List<InPart> steps = new ArrayList<>(values.size());
+            for (Object value : values) {
+                steps.add((InPart) value);
+            }
+            return new Transact(this, steps);
+        }
+    }
+
+    /** Marks the reply of a read that has found a conflict by itself. */
+    public interface Outdated {
+        /** Returns the entity that has changed; empty if that is unknown. */
+        String entityId();
+    }
+
+    /** The only command of the entities in {@link #KEYS_PART}. The leader creates it, and its reply is what the key stores. */
+    public record Echo(Object reply, ActorRef<Object> replyTo) implements KryoSerializable {}
+
+    /** Up to this many steps, a search is faster than a set. */
+    private static final int FEW_STEPS = 8;
+
+    private final Header header;
+    private final List<InPart> steps;
+    private volatile @Nullable List<String> participants;
+
+    public Transact(Header header, List<InPart> steps) {
+        this.header = header;
+        this.steps = steps;
+    }
+
+    @Override
+    public Header header() {
+        return header;
+    }
+
+    /** Returns the steps. */
+    @Override
+    public List<InPart> values() {
+        return steps;
+    }
+
+    public ActorRef<TransactionOutcome> replyTo() {
+        return header.replyTo;
+    }
+
+    public boolean hasKey() {
+        return !header.key.isEmpty();
+    }
+
+    /** Returns the mailbox of its idempotency key. */
+    public String keyMailbox() {
+        return InPart.keyOf(KEYS_PART, header.key);
+    }
+
+    /** Returns the {@linkplain InPart#keyOf keys} of its different entities, and that of its idempotency key. */
+    public List<String> participants() {
+        List<String> known = participants;
+        if (known == null) {
+            known = new ArrayList<>(steps.size() + 1);
+            Set<String> seen = steps.size() > FEW_STEPS ? new HashSet<>() : null;
+            for (InPart step : steps) {
+                String key = step.key();
+                if (seen == null ? !known.contains(key) : seen.add(key)) {
+                    known.add(key);
+                }
+            }
+            if (hasKey() || known.isEmpty()) {
+                known.add(keyMailbox());
+            }
+            participants = known;
+        }
+        return known;
+    }
+
+    @Override
+    public String toString() {
+        return "a transaction of " + steps.size() + " steps";
+    }
+}

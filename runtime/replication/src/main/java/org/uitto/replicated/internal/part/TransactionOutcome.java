@@ -1,0 +1,70 @@
+package org.uitto.replicated.internal.part;
+
+import java.util.List;
+import org.uitto.kryo.KryoSerializable;
+
+/**
+ * The reply to a {@link Transact}.
+ *
+ * @param values the replies of steps, as its {@link Kind} describes
+ */
+public record TransactionOutcome(TransactionOutcome.Header header, List<Object> values) implements Compound {
+    private static final byte[] NO_BYTES = {};
+    private static final Header DONE = new Header(Kind.DONE, Transact.NO_STEP, "", NO_BYTES);
+
+    /** What has happened. */
+    public enum Kind {
+        /** The request has succeeded. It has one reply for each write, or else that of the read with its hash. */
+        DONE,
+        /** The reply of a read has changed. */
+        CONFLICT,
+        /** A write has not agreed. It has the reply of that write. */
+        REFUSED,
+        /** The key has an outcome. It has the stored result, and the reply of the result's step if there was one. */
+        REPEATED
+    }
+
+    /** Stands for the reply of a step that has none. */
+    public enum NoReply implements KryoSerializable {
+        INSTANCE
+    }
+
+    /**
+     * All but the replies.
+     *
+     * @param step the read that conflicts, or the write that refuses, each counted from the first of its kind
+     * @param entityId that of a {@link Transact.Outdated}; otherwise empty
+     * @param bytes the hash of a read, or a stored result
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    public record Header(Kind kind, int step, String entityId, byte[] bytes) implements Compound.Header {
+        @Override
+        public TransactionOutcome with(List<Object> values) {
+            return new TransactionOutcome(this, values);
+        }
+    }
+
+    public static TransactionOutcome done(List<Object> replies) {
+        return DONE.with(replies);
+    }
+
+    public static TransactionOutcome read(Object reply, byte[] hash) {
+        return new Header(Kind.DONE, Transact.NO_STEP, "", hash).with(List.of(reply));
+    }
+
+    public static TransactionOutcome conflict(int read, String entityId) {
+        return new Header(Kind.CONFLICT, read, entityId, NO_BYTES).with(List.of());
+    }
+
+    public static TransactionOutcome refused(int write, Object reply) {
+        return new Header(Kind.REFUSED, write, "", NO_BYTES).with(List.of(reply));
+    }
+
+    public static TransactionOutcome repeated(byte[] result, List<Object> reply) {
+        return new Header(Kind.REPEATED, Transact.NO_STEP, "", result).with(reply);
+    }
+
+    public Kind kind() {
+        return header.kind;
+    }
+}

@@ -36,7 +36,7 @@ public final class MutationDetector {
         String[] words = arguments[0].split(" ", -1);
         Optional<String> noticed = switch (words[0]) {
             case "seeds" -> bySeeds(Long.parseLong(words[1]));
-            case "operator-seeds", "split-seeds", "program-seeds", "release-seeds" ->
+            case "operator-seeds", "split-seeds", "program-seeds", "release-seeds", "shared-program-seeds", "shared-release-seeds" ->
                 byPreset(
                         words[0].replace("-seeds", ""),
                         Long.parseLong(words[1]),
@@ -73,7 +73,7 @@ public final class MutationDetector {
                 .getMethod("run", String.class, long.class, List.class);
         for (long seed = 1; seed <= count; seed++) {
             try {
-                run.invoke(null, preset.toUpperCase(Locale.ROOT) + "S", seed, script);
+                run.invoke(null, preset.toUpperCase(Locale.ROOT).replace('-', '_') + "S", seed, script);
             } catch (InvocationTargetException e) {
                 if (!(e.getCause() instanceof SimulationFailure failure)) {
                     throw e;

@@ -30,7 +30,11 @@ public enum ClusterPreset {
     /** A generated program, with any operations and actions. */
     PROGRAMS,
     /** A generated program, with a sequence of releases. */
-    RELEASES;
+    RELEASES,
+/** The program of the same seed of {@link #PROGRAMS}, with further types in a shared log. */
+SHARED_PROGRAMS,
+/** Likewise for {@link #RELEASES}. */
+SHARED_RELEASES;
 
     /**
      * Runs a seed.
@@ -38,16 +42,16 @@ public enum ClusterPreset {
      * @throws SimulationFailure at the first violation
      */
     public RaftSimulation.Report run(long seed) {
-        Optional<ReleasePlan> plan = ReleasePlan.of(seed).filter(any -> this == RELEASES);
+        Optional<ReleasePlan> plan = ReleasePlan.of(seed).filter(any -> base() == RELEASES);
         if (plan.isPresent()) {
             return runPlan(World.ofSeed(seed), plan.get());
         }
-        SeededRandom random = SeededRandom.named(seed, "plan of " + this);
+        SeededRandom random = SeededRandom.named(seed, "plan of " + base());
         List<Operation> operations = switch (this) {
             case ENTITIES -> draw(random, Operation.MOVE, Operation.MOVE, Operation.REBUILD, Operation.CHANGE_STORE);
             case SPLITS -> draw(random, Operation.SPLIT, Operation.SPLIT, Operation.REBUILD, Operation.UPGRADE);
             case OPERATORS -> random.chance(0.15) ? List.of(Operation.SPLIT) : List.of();
-            case RELEASES ->
+            case RELEASES, SHARED_RELEASES ->
                 Stream.generate(() -> Stream.of(
                                 Operation.UPDATE,
                                 Draws.any(
@@ -63,13 +67,13 @@ public enum ClusterPreset {
                         .limit(3)
                         .flatMap(pair -> pair)
                         .toList();
-            case PROGRAMS ->
+            case PROGRAMS, SHARED_PROGRAMS ->
                 draw(
                         random,
                         Draws.any(random, List.of(Operation.REBUILD, Operation.UPDATE, Operation.BACKUP)),
                         Operation.values());
         };
-        int actionCount = this == OPERATORS ? 6 : (this == SPLITS || this == PROGRAMS) && random.chance(0.4) ? 2 : 0;
+        int actionCount = this == OPERATORS ? 6 : (this == SPLITS || base() == PROGRAMS) && random.chance(0.4) ? 2 : 0;
         return run(seed, operations, actionCount, SimulatedOperator::performAny);
     }
 
@@ -77,13 +81,13 @@ public enum ClusterPreset {
     public RaftSimulation.Report run(
             long seed, List<Operation> operations, int actionCount, Consumer<SimulatedOperator> action) {
         World world = World.ofSeed(seed);
-        SeededRandom random = world.random("setup for " + this);
-        if (this == PROGRAMS || this == RELEASES) {
+        SeededRandom random = world.random("setup for " + base());
+        if (base() == PROGRAMS || base() == RELEASES) {
             int version = operations.contains(Operation.UPGRADE)
                     ? (int) random.between(ProtocolVersion.FOURTH, ProtocolVersion.PRESENT - 1)
                     : ProtocolVersion.PRESENT;
             ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.5, true, version);
-            return ClusterSimulation.run(ProgramWorkload.cluster(world, setup, null), action);
+            return ClusterSimulation.run(ProgramWorkload.cluster(world, withSharing(world, setup), null), action);
         }
         int version = random.chance(0.5)
                 ? (int) random.between(ProtocolVersion.FIRST, ProtocolVersion.THIRD)
@@ -92,14 +96,19 @@ public enum ClusterPreset {
         return ClusterSimulation.run(ChainWorkload.cluster(world, setup), action);
     }
 
-    private static RaftSimulation.Report runPlan(World world, ReleasePlan plan) {
+    /** Returns the preset whose choices this one makes. */
+private ClusterPreset base() { return this == SHARED_PROGRAMS ? PROGRAMS : this == SHARED_RELEASES ? RELEASES : this; }
+
+private ClusterSetup withSharing(World world, ClusterSetup setup) { return this == base() ? setup : setup.withSharedLog(world.random("shared log")); }
+
+private RaftSimulation.Report runPlan(World world, ReleasePlan plan) {
         SeededRandom random = world.random("setup for " + plan);
         ClusterSetup setup = Stream.generate(
                         () -> ClusterSetup.drawn(random, plan.operations(), 0, 0, true, ProtocolVersion.PRESENT))
                 .filter(plan::suits)
                 .findFirst()
                 .orElseThrow();
-        return ClusterSimulation.run(ProgramWorkload.cluster(world, setup, plan), SimulatedOperator::performAny);
+        return ClusterSimulation.run(ProgramWorkload.cluster(world, withSharing(world, setup), plan), SimulatedOperator::performAny);
     }
 
     /** Returns {@code certain} and up to three of {@code others}, in a random order. */
@@ -112,6 +121,6 @@ public enum ClusterPreset {
     }
 
     String flag() {
-        return "--" + name().toLowerCase(Locale.ROOT);
+        return "--" + base().name().toLowerCase(Locale.ROOT) + (this == base() ? "" : " --shared-log");
     }
 }

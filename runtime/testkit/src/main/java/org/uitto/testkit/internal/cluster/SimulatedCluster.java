@@ -165,7 +165,10 @@ public class SimulatedCluster {
         return true;
     }
 
-    /** Fails the run. */
+    /** Returns the Raft group that has the data of an entity type's group: its shared log, or else itself. */
+public String raftGroupOf(String name) { return name; }
+
+/** Fails the run. */
     protected void onViolation(GroupId group, AssertionError violation) {
         world.fail(violation);
     }

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.simulate.cluster;
 
+import org.uitto.log.ProtocolVersion;
 import java.time.Duration;
 import java.util.List;
 import org.uitto.log.NodeId;
@@ -23,6 +24,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
  * @param diskStoreChance the probability that a process uses the disk store
  * @param initialVersion the protocol version of a new cluster
  * @param hasFaults false for a run in which every request must succeed in time
+ * @param sharing the use of a shared log
  */
 public record ClusterSetup(
         List<NodeId> members,
@@ -40,7 +42,7 @@ public record ClusterSetup(
         double diskStoreChance,
         int initialVersion,
         Duration sessionExpiry,
-        boolean hasFaults) {
+        boolean hasFaults, Sharing sharing) {
 
     /** Draws a setup. The timeouts are close to those of reference.conf, because the split's own timeouts are chosen for them. */
     public static ClusterSetup drawn(
@@ -96,9 +98,16 @@ public record ClusterSetup(
                 initialVersion,
                 hasFaults && actionCount == 0 && random.chance(0.25)
                         ? Duration.ofMillis(random.between(500, 5_000))
-                        : Duration.ofHours(1),
-                hasFaults);
-    }
+                        : Duration.ofHours(1), hasFaults, Sharing.NONE); }
+
+/** Returns this setup with a shared log. The operator's actions look after one type's groups, or one log. */
+public ClusterSetup withSharedLog(SeededRandom random) {
+ boolean isLater = operations.contains(Operation.UPDATE) && !operations.contains(Operation.UPGRADE) && actionCount == 0 && members.size() > 1 && random.chance(0.2);
+ return new ClusterSetup(members, machines, clients, isLater ? groups : 1, operations, actionCount, raft, proxy, snapshotAfterBytes, comparesStates, keepsEvents, diskStoreChance, ProtocolVersion.PRESENT, sessionExpiry, hasFaults, isLater ? Sharing.LATER : Sharing.FROM_START);
+}
+
+/** Returns whether the workload's type is in a shared log. */
+public boolean isShared() { return sharing == Sharing.FROM_START; }
 
     /** Returns whether nothing in the first phase can lose a command or its reply. */
     public boolean isFailureFree() {

@@ -35,6 +35,10 @@ import org.uitto.testkit.internal.invariants.RaftInvariants;
 public final class CommittedGroup {
 
     private final int number;
+
+/** A shared type has no splits to follow. */
+private final boolean readsEvents;
+
     private final GroupId id;
     private final World world;
     private final RaftInvariants raft;
@@ -50,7 +54,8 @@ public final class CommittedGroup {
             int number, List<NodeId> members, EntityCluster cluster, BiConsumer<CommittedGroup, EntityEvent> listener) {
         ActorSystem<?> system = cluster.system().system();
         this.number = number;
-        this.id = new GroupId(GroupLayout.nameOf(cluster.key(), number));
+        this.id = new GroupId(cluster.groupOf(number));
+this.readsEvents = !cluster.setup().isShared();
         this.world = cluster.world();
         this.raft = cluster.check(id, members);
         var reader = new ReplicatedBehavior<Object, Object, Integer>() {
@@ -123,7 +128,7 @@ public final class CommittedGroup {
         return new RoleObserver() {
             @Override
             public void onTransition(RoleState before, Transition transition, LogView view) {
-                readUpTo(transition.next().commitIndex(), view);
+                if (readsEvents) { readUpTo(transition.next().commitIndex(), view); }
                 if (view.snapshot().isPresent()) {
                     snapshotted.add(node);
                 }

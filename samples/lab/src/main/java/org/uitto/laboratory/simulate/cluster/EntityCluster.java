@@ -1,5 +1,10 @@
 package org.uitto.laboratory.simulate.cluster;
 
+import org.uitto.log.internal.LogView;
+import org.uitto.entity.GroupLayout;
+import org.uitto.core.Transition;
+import org.uitto.core.RoleState;
+import org.uitto.internal.hosting.HostedType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -131,7 +136,13 @@ public final class EntityCluster extends SimulatedCluster {
         return key;
     }
 
-    Workload workload() {
+    /** Returns the Raft group that has the data of the type's group with this number. */
+public String groupOf(int number) { return raftGroupOf(GroupLayout.nameOf(key, number)); }
+
+@Override
+public String raftGroupOf(String name) { return setup.isShared() ? HostedType.groupOfLog(Sharing.LOG) : name; }
+
+Workload workload() {
         return workload;
     }
 
@@ -202,8 +213,7 @@ public final class EntityCluster extends SimulatedCluster {
             startProcess(machine, process -> {
                 EntityProcess started = withEntities(process);
                 if (nodes().contains(machine)) {
-                    started.entities().host();
-                    workload.onNodeStarted(process);
+                    workload.host(started);
                 }
             });
         }
@@ -326,7 +336,14 @@ public final class EntityCluster extends SimulatedCluster {
 
     @Override
     protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId id) {
-        if (!id.value().endsWith("-" + key.name())) { // The workload checks its further types itself.
+        boolean isOfType = id.value().endsWith("-" + key.name());
+if (setup.isShared() && isOfType) {
+ return observe(process, id, Optional.empty(), List.of(new RoleObserver() {
+  @Override public void onTransition(RoleState before, Transition transition, LogView log) {
+   require(transition.next().commitIndex() == 0, "A shared type has got a second, empty copy", process, id);
+  }
+ }));
+} else if (!isOfType && !id.value().equals(groupOf(0))) { // The workload checks its further types itself.
             return observe(process, id, Optional.empty(), List.of());
         }
         NodeId node = process.id();

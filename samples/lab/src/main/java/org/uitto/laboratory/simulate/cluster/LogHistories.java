@@ -49,7 +49,7 @@ public final class LogHistories {
     LogHistories(EntityCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
-        this.firstGroup = new GroupId(GroupLayout.nameOf(cluster.key(), 0));
+        this.firstGroup = new GroupId(cluster.groupOf(0));
     }
 
     /** Returns the number of a new history. */

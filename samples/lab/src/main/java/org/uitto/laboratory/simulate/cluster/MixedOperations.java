@@ -159,7 +159,7 @@ public final class MixedOperations {
     }
 
     /** Returns the new group; {@code parent} if the drawn slice is its first. */
-    private String split(String parent) {
+    private String split(String parent) { if (cluster.setup().isShared()) { commands.requireNoSplit(); return parent; }
         commands.upgrade(ProtocolVersion.THIRD);
         EntityGroup slices = commands.layout().groups(cluster.key()).stream()
                 .filter(group -> group.name().equals(parent))
@@ -238,8 +238,7 @@ public final class MixedOperations {
         commands.connectTo(List.copyOf(running));
         cluster.histories().recoverOnly(new GroupId(group));
         cluster.workload()
-                .onRecovery(id -> GroupLayout.nameOf(
-                                cluster.key(), layout.ownerOf(cluster.key().sliceOf(id)))
+                .onRecovery(id -> cluster.groupOf(layout.ownerOf(cluster.key().sliceOf(id)))
                         .equals(group));
         commands.recover(group, lost);
         clients.setIdle(false);

@@ -83,7 +83,10 @@ public final class OperatorCommands {
     }
 
     /** Returns the groups that own slices, in the order of their creation. */
-    public List<String> groups() {
+    public List<String> groups() { return cluster.setup().isShared() ? List.of(cluster.groupOf(0)) : groupsOfType(); }
+
+/** Like {@link #groups}, but names a shared type's part instead of its log. */
+public List<String> groupsOfType() {
         return layout().everOwned(0, EntityTypeKey.SLICES - 1).stream()
                 .map(number -> GroupLayout.nameOf(cluster.key(), number))
                 .toList();
@@ -242,7 +245,13 @@ public final class OperatorCommands {
                 .name();
     }
 
-    /** Makes all groups use at least this protocol version. */
+    /** Requires that the split of a shared type is refused. */
+void requireNoSplit() {
+ String outcome = cluster.join(process().entities().split(1, TIMEOUT).handle((group, failure) -> String.valueOf(failure)));
+ cluster.require(outcome.contains("shared log") || (cluster.setup().hasFaults() && outcome.contains("Timeout")), "The split of a shared type was not refused", outcome);
+}
+
+/** Makes all groups use at least this protocol version. */
     public void upgrade(int version) {
         for (String group : groups()) {
             if (configurationOf(group).version() < version) {
@@ -300,8 +309,7 @@ public final class OperatorCommands {
     /** Returns what the groups still have to do; empty if nothing. */
     public Optional<String> pendingWork() {
         return new PendingWork(cluster, operations())
-                .find(this::groups, group -> configurationOf(group).members().keySet());
-    }
+                .find(this::groupsOfType, group -> configurationOf(cluster.raftGroupOf(group)).members().keySet()); }
 
     /** Returns why {@code node} is not ready. */
     public List<String> reasonsNotReady(NodeId node) {

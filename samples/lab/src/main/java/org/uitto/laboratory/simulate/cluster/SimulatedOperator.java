@@ -151,7 +151,7 @@ public final class SimulatedOperator {
         checkAll();
     }
 
-    private void split() {
+    private void split() { if (nodes.setup().isShared()) { commands.requireNoSplit(); return; }
         commands.upgrade(ProtocolVersion.THIRD);
         commands.split(random.below(EntityTypeKey.SLICES));
     }

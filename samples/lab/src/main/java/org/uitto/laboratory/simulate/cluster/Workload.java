@@ -72,6 +72,6 @@ public interface Workload {
 
     int requestCount();
 
-    /** Starts what a node runs besides the entity type. */
-    default void onNodeStarted(SimulatedProcess node) {}
+    /** Initializes the entity type on a node that has started, and whatever else the node runs. */
+default void host(EntityProcess node) { node.entities().host(); }
 }

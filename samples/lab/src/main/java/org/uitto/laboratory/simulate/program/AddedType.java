@@ -1,30 +1,49 @@
 package org.uitto.laboratory.simulate.program;
 
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import static org.uitto.laboratory.simulate.program.HistoryChecker.require;
+
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.Entity;
+import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
+import org.uitto.events.EventEnvelope;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.events.EventsGoneException;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
-import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.concurrent.internal.StageFailures;
 
-/** A second entity type, which releases add and remove. Its one counter must survive the releases that lack the type. */
+
+/** An entity type beside {@link Cart}, with its reference model. Its one counter must survive the releases that lack the type, and all that happens to the others. */
 final class AddedType {
-    private static final EntityTypeKey<Increment> KEY = EntityTypeKey.create(Increment.class, "Tally");
+    /** That of a cart too, whose erasure must not affect it. */
+    static final String ENTITY_ID = CommandGenerator.ENTITY_IDS.get(0);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     record Increment(ActorRef<Total> replyTo) implements Values.Value {}
 
     /** The event, the state and the reply. */
     record Total(long count) implements Values.Value {}
 
-    private static final class Tally extends ReplicatedBehavior<Increment, Total, Total> {
+    private static class Counter extends ReplicatedBehavior<Increment, Total, Total> {
         @Override
         protected Total emptyState() {
             return new Total(0);
@@ -42,41 +61,90 @@ final class AddedType {
         }
     }
 
+    @KeepEvents(false)
+    private static final class CounterWithoutEvents extends Counter {}
+
+    final EntityTypeKey<Increment> key;
+
     private final EntityCluster cluster;
-    private final Map<NodeId, SimulatedEntityType<Increment>> hosts = new HashMap<>();
-    private long acknowledged;
+    private final boolean keepsEvents;
+    private final Predicate<Release> isInRelease;
+    private final Map<SimulatedProcess, SimulatedEntityType<Increment>> byProcess = new HashMap<>();
     private long sentCount;
 
-    AddedType(EntityCluster cluster) {
+    /** The replies in the current history. A restore or a recovery replaces the set. */
+    private Set<Long> replies = new HashSet<>();
+
+    private long acknowledged;
+
+    /** The last event that a stream has delivered in the current history. */
+    private EventOffset offset = EventOffset.NONE;
+
+    private long streamedCount;
+
+    AddedType(EntityCluster cluster, String name, boolean keepsEvents, Predicate<Release> isInRelease) {
+        this.key = EntityTypeKey.create(Increment.class, name);
         this.cluster = cluster;
+        this.keepsEvents = keepsEvents;
+        this.isInRelease = isInRelease;
     }
 
-    /** Hosts the type on a node that has started, if its release has it. */
-    void onStarted(SimulatedProcess node) {
-        Release release = Release.of(node.system());
-        hosts.remove(node.id());
-        if (release.has(Edit.ADD_TYPE) && !release.has(Edit.REMOVE_TYPE)) {
-            var type = new SimulatedEntityType<>(node.raft(), Entity.of(KEY, context -> new Tally()));
-            type.host();
-            hosts.put(node.id(), type);
-        }
+    boolean isIn(SimulatedProcess process) {
+        return isInRelease.test(Release.of(process.system()));
     }
 
-    /** Increments and checks the counter, if all nodes host the type. */
-    void check() {
-        if (hosts.keySet().containsAll(cluster.nodes())) {
-            var type =
-                    Objects.requireNonNull(hosts.get(cluster.setup().members().get(0)));
-            Total total = cluster.retry("An added entity type is unavailable", () -> {
-                sentCount++;
-                return type.<Total>ask("tally", Increment::new, Duration.ofSeconds(10));
-            });
-            HistoryChecker.require(
-                    total.count > acknowledged && total.count <= sentCount,
-                    "An added entity type has a wrong state",
-                    total,
-                    acknowledged);
-            acknowledged = total.count;
-        }
+    /** Returns whether the releases of all nodes have the type. */
+    boolean isDeployed() {
+        return cluster.nodes().stream().allMatch(node -> isInRelease.test(Release.of(cluster.systemOf(node).system())));
+    }
+
+    SimulatedEntityType<Increment> on(SimulatedProcess process) {
+        byProcess.keySet().removeIf(each -> !each.isAlive());
+        return byProcess.computeIfAbsent(process, first -> new SimulatedEntityType<>(process.raft(), Entity.of(key, context -> keepsEvents ? new Counter() : new CounterWithoutEvents())));
+    }
+
+    /** Increments the counter, and checks the reply. */
+    @SuppressWarnings("ReferenceEquality") // The set stands for its history.
+    CompletionStage<Total> increment(SimulatedProcess sender) {
+        Set<Long> history = replies;
+        long before = acknowledged;
+        sentCount++;
+        return on(sender).<Total>ask(ENTITY_ID, Increment::new, TIMEOUT).thenApply(total -> {
+            if (history == replies) {
+                cluster.require(total.count > before && total.count <= sentCount && replies.add(total.count), "An entity type has lost data, or looks empty", key.name(), total, before);
+                acknowledged = Math.max(acknowledged, total.count);
+            }
+            return total;
+        });
+    }
+
+    /** See {@link org.uitto.laboratory.simulate.cluster.Workload#checkpoint}. */
+    Runnable checkpoint() {
+        long count = acknowledged;
+        return () -> {
+            acknowledged = count;
+            replies = new HashSet<>();
+            offset = EventOffset.NONE;
+            streamedCount = 0;
+        };
+    }
+
+    /** Requires that a stream continues with every further event. One of a type that keeps no events may fail instead. */
+    void checkStream() {
+        SimulatedProcess reader = cluster.commands().process().process();
+        long committedCount = acknowledged;
+        boolean isComplete = cluster.retry("A stream of " + key.name() + " keeps failing", () -> CompletionStageConverter.direct(new Events(reader.system(), reader.raft()::eventPages)
+                .currentEventsBySlices(key, 0, EntityTypeKey.SLICES - 1, offset)
+                .runForeach(this::onEvent, reader.system())).thenApply(done -> true)
+                .exceptionallyCompose(failure -> !keepsEvents && StageFailures.causeOf(failure) instanceof EventsGoneException
+                        ? CompletableFuture.completedFuture(false) : CompletableFuture.failedFuture(failure)));
+        cluster.count(isComplete ? "OUTCOME: STREAM COMPLETE" : "OUTCOME: EVENTS GONE");
+        require(!isComplete || streamedCount >= committedCount, "A stream lacks its last events", key.name(), streamedCount, committedCount);
+    }
+
+    private void onEvent(EventEnvelope<EntityEvent> envelope) {
+        Object event = envelope.event() instanceof EntityEvent.Happened happened ? happened.event() : envelope.event();
+        cluster.require(event.equals(new Total(++streamedCount)), "A stream has a gap", key.name(), event, streamedCount);
+        offset = envelope.offset();
     }
 }

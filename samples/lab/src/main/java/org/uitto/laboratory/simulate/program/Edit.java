@@ -40,9 +40,12 @@ enum Edit {
     /** The release cannot read the idle entity. */
     BUG,
     /** A program that logs states does not list a field in {@code @Removed} before it removes it. */
-    OMIT_ANNOUNCEMENT;
+    OMIT_ANNOUNCEMENT,
+/** The settings have {@code uitto.entities.shared-log}. {@link SharedLogRollouts} draws it and its removal. */
+ADD_SHARED_LOG,
+REMOVE_SHARED_LOG;
 
-    /** Returns the edit that the previous release must have. */
+/** Returns the edit that the previous release must have. */
     Optional<Edit> prerequisite() {
         return switch (this) {
             case FILL_FIELD -> Optional.of(ADD_FIELD);
@@ -65,7 +68,7 @@ enum Edit {
             case ADD_CLASS, USE_CONSTANT -> program.has(Feature.MESSAGES);
             case RENAME_FIELD, RENAME_CONSTANT, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
             case REMOVE_IDS -> program.has(Feature.NO_IDS);
-            case BUG, OMIT_ANNOUNCEMENT, DECLARE_NOT_MIGRATED, KEEP_VERSION -> false;
+            case BUG, OMIT_ANNOUNCEMENT, DECLARE_NOT_MIGRATED, KEEP_VERSION, ADD_SHARED_LOG, REMOVE_SHARED_LOG -> false;
             default -> true;
         };
     }

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.simulate.program;
 
+import java.util.TreeSet;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -68,6 +69,7 @@ public final class ProgramWorkload implements Workload {
     private final ViewChecker views;
     private final UniqueChecker unique;
     private final Rollouts rollouts;
+private final EntityTypes types;
     private final Map<ActorSystem<?>, ActorRef<StatusReply<View>>> observers = new HashMap<>();
     /** The time by which the latest erasure of an entity was committed. */
     private final Map<String, Long> erasedNanos = new HashMap<>();
@@ -76,7 +78,8 @@ public final class ProgramWorkload implements Workload {
     /** The last time at which requests may have been undone. */
     private long undoneNanos = -1;
 
-    private int sentSinceCheck;
+    private List<Runnable> settledTypes = List.of();
+private int sentSinceCheck;
     private boolean hasForeignNodes;
     private boolean isReceiverFailing;
 
@@ -88,7 +91,8 @@ public final class ProgramWorkload implements Workload {
         this.client = new ProgramRequests(program, cluster);
         this.views = new ViewChecker(program, cluster);
         this.unique = new UniqueChecker(program, cluster);
-        this.rollouts = new Rollouts(program, cluster, random, plan);
+        this.types = new EntityTypes(cluster);
+this.rollouts = new Rollouts(program, cluster, random, plan, types);
         Stream.concat(Stream.of(program.style(), program.state()), program.features().stream())
                 .forEach(choice -> cluster.count("PROGRAM: " + choice));
     }
@@ -102,14 +106,9 @@ public final class ProgramWorkload implements Workload {
                 .orElseThrow();
         Program program =
                 setup.groups() == 1 && world.random("unique keys").chance(0.5) ? drawn.withUniqueKeys() : drawn;
-        return new EntityCluster(
-                world,
-                setup,
-                Cart.KEY,
-                (plan == null
-                                ? Rollouts.firstRelease(program, world.random("first release"))
-                                : new Release(program, plan.first))
-                        .config(),
+        Set<Edit> edits = new TreeSet<>(plan == null ? Rollouts.firstEdits(program, world.random("first release")) : plan.first);
+if (setup.isShared()) { edits.addAll(world.random("first types").chance(0.5) ? List.of(Edit.ADD_SHARED_LOG) : List.of(Edit.ADD_SHARED_LOG, Edit.ADD_TYPE)); }
+return new EntityCluster(world, setup, Cart.KEY, new Release(program, edits).config(),
                 cluster -> new ProgramWorkload(program, cluster, plan));
     }
 
@@ -129,9 +128,7 @@ public final class ProgramWorkload implements Workload {
     }
 
     @Override
-    public void onNodeStarted(SimulatedProcess node) {
-        rollouts.addedType.onStarted(node);
-    }
+    public void host(EntityProcess node) { types.host(node, rollouts.mayServe(node)); }
 
     /** Spawns an actor that belongs to no node, and passes on the replies that it gets. */
     static ActorRef<StatusReply<View>> observer(ActorSystem<?> system, String name, Consumer<View> receiver) {
@@ -152,6 +149,7 @@ public final class ProgramWorkload implements Workload {
     @Override
     public void populate() {
         awaitReply(operator(), ProgramRequests.IDLE_ENTITY, Kind.ADD);
+types.checkService();
         if (program.has(Feature.FAILING_RECEIVER)) {
             long startMillis = random.between(0, 3_000);
             world.after(Duration.ofMillis(startMillis), () -> isReceiverFailing = true);
@@ -182,6 +180,7 @@ public final class ProgramWorkload implements Workload {
         if (rollouts.mayServe(sender) && sentSinceCheck++ < MAX_REQUESTS_PER_CHECK) {
             client.sendAny(sender, entityId);
             unique.send(sender);
+if (!hasForeignNodes) { types.send(sender); }
             if (program.has(Feature.VIEWS) && random.chance(0.3)) {
                 views.send(sender);
             }
@@ -227,7 +226,8 @@ public final class ProgramWorkload implements Workload {
         if (action == OperatorAction.RECOVER) {
             cluster.commands().awaitEventHistories();
         }
-        hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
+        if (!types.allows(action)) { return false; }
+hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
         client.usesKeys = action != OperatorAction.CLOCK_JUMP;
         boolean splits = action == OperatorAction.SPLIT || action == OperatorAction.MIXED;
         return action != OperatorAction.DIVERGENT_SNAPSHOT && !(splits && program.has(Feature.UNIQUE));
@@ -256,7 +256,8 @@ public final class ProgramWorkload implements Workload {
     public Runnable checkpoint() {
         long nanos = world.nowNanos();
         long settled = settledNanos;
-        return () -> onUndone(nanos, settled);
+        List<Runnable> others = types.checkpoints();
+return () -> { onUndone(nanos, settled); others.forEach(Runnable::run); };
     }
 
     /** The current history may lack the commands without a reply by {@code nanos}, and repeat the messages since {@code settled}. */
@@ -276,7 +277,7 @@ public final class ProgramWorkload implements Workload {
     }
 
     @Override
-    public void onRecovery(Predicate<String> isAffected) {
+    public void onRecovery(Predicate<String> isAffected) { settledTypes.forEach(Runnable::run);
         onUndone(settledNanos, settledNanos);
         client.requests.forEach(request -> request.mayLoseMessages |= request.sentNanos >= settledNanos);
     }
@@ -292,7 +293,9 @@ public final class ProgramWorkload implements Workload {
             onUndone(settledNanos, settledNanos);
             client.requests.forEach(request -> request.mayRepeatMessages = true);
         }
-        Map<String, View> states = settle();
+        types.checkService();
+Map<String, View> states = settle();
+types.checkStreams();
         sentSinceCheck = 0;
         cluster.commands().upgrade(ProtocolVersion.PRESENT); // A restore or a split may have left an old version.
         ActorSystem<?> system = operator().process().system();
@@ -380,6 +383,7 @@ public final class ProgramWorkload implements Workload {
             }
             if (pending.isEmpty()) {
                 settledNanos = world.nowNanos();
+settledTypes = types.checkpoints();
                 return states;
             }
             HistoryChecker.require(world.nowNanos() < endNanos, "The run does not settle", pending.get());
@@ -409,8 +413,7 @@ public final class ProgramWorkload implements Workload {
         }
         var messages = operator().operations().messages();
         boolean isFound = false;
-        for (String group : cluster.commands().groups()) {
-            for (MessageStatus.Problem problem : cluster.retry(
+        for (String group : cluster.commands().groupsOfType()) { for (MessageStatus.Problem problem : cluster.retry(
                             "Messages cannot be listed", () -> messages.list(group, 100, TIMEOUT))
                     .problems()) {
                 if (problem.kind() == MessageStatus.Kind.PARKED

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.simulate.program;
 
+import org.uitto.laboratory.simulate.cluster.Sharing;
 import com.typesafe.config.ConfigFactory;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -109,7 +110,9 @@ public final class Release {
         return edits.contains(edit);
     }
 
-    Set<Edit> edits() {
+    boolean namesSharedLog() { return has(Edit.ADD_SHARED_LOG) && !has(Edit.REMOVE_SHARED_LOG); }
+
+Set<Edit> edits() {
         return new TreeSet<>(edits);
     }
 
@@ -162,8 +165,8 @@ public final class Release {
                 "pekko.actor.serialization-bindings",
                 Values.Value.class,
                 program.has(Feature.JACKSON) ? "jackson-json" : "uitto-kryo"));
-        if (!program.has(Feature.JACKSON)) {
-            lines.addAll(kryoIds());
+        if (namesSharedLog()) { lines.add("uitto.entities.shared-log = " + Sharing.LOG); }
+if (!program.has(Feature.JACKSON)) { lines.addAll(kryoIds());
         } else if (has(Edit.ADD_FIELD)) {
             Class<?> migration = has(Edit.REMOVE_MIGRATION)
                     ? StateMigration.Refusing.class

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.simulate.program;
 
+import org.uitto.laboratory.simulate.cluster.Sharing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +41,8 @@ final class Rollouts {
     /** The checks after which a node counts as refused, because it has had the time to ask each peer for a complete state. */
     private static final int REFUSED_CHECKS = 25;
 
-    final AddedType addedType;
+    private final EntityTypes types;
+private final SharedLogRollouts sharedLog;
 
     private final Program program;
     private final EntityCluster cluster;
@@ -51,23 +53,23 @@ final class Rollouts {
     private Optional<NodeId> refusedCanary = Optional.empty();
     private boolean hasRolledBackFill;
 
-    Rollouts(Program program, EntityCluster cluster, SeededRandom random, @Nullable ReleasePlan plan) {
+    Rollouts(Program program, EntityCluster cluster, SeededRandom random, @Nullable ReleasePlan plan, EntityTypes types) {
         this.plan = plan;
         this.program = program;
         this.cluster = cluster;
         this.commands = cluster.commands();
         this.random = random;
-        this.addedType = new AddedType(cluster);
+        this.types = types;
+this.sharedLog = new SharedLogRollouts(cluster, types);
         systems.put(current(), cluster.system());
     }
 
     /** It has some edits already, so that a short run reaches the later ones. */
-    static Release firstRelease(Program program, SeededRandom random) {
+    static Set<Edit> firstEdits(Program program, SeededRandom random) {
         Set<Edit> edits = new TreeSet<>(possibleEdits(program, Set.of()));
         edits.removeIf(edit -> edit == Edit.REMOVE_IDS ? program.has(Operation.UPDATE) : random.chance(0.6));
         edits.remove(Edit.ADD_TYPE);
-        return new Release(program, edits);
-    }
+        return edits; }
 
     private static List<Edit> possibleEdits(Program program, Set<Edit> present) {
         return Stream.of(Edit.values())
@@ -121,7 +123,8 @@ final class Rollouts {
                 next.add(edit);
             }
         }
-        if (next.contains(Edit.WIDEN_TO_LONG) && !before.contains(Edit.WIDEN_TO_LONG) && random.chance(0.3)) {
+        if (plan == null || cluster.setup().sharing() == Sharing.LATER) { sharedLog.addEdits(next); }
+if (next.contains(Edit.WIDEN_TO_LONG) && !before.contains(Edit.WIDEN_TO_LONG) && random.chance(0.3)) {
             cluster.count("RELEASE: SKIPPED");
             next.add(Edit.WIDEN_TO_BOXED);
         }
@@ -141,8 +144,7 @@ final class Rollouts {
         boolean isCanary = mayRollBack && chooses(0.2, ReleasePlan.FILLED_CANARY, ReleasePlan.DURABLE_CANARY);
         List<NodeId> updated =
                 isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
-        deploy(next, updated);
-        addedType.check();
+        deploy(next, updated); types.checkService();
         if (isCanary || (mayRollBack && chooses(0.3, ReleasePlan.REMOVAL, ReleasePlan.UNUSED_FIELD))) {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
             cluster.faults().handOver();
@@ -174,9 +176,8 @@ final class Rollouts {
                 awaitEqualReplicas();
                 cluster.clients().setIdle(false);
             }
-            addedType.check();
-        }
-    }
+            types.checkService(); }
+if (plan == null) { sharedLog.mayWithholdType(() -> forEachReplica(this::requestSnapshot)); } }
 
     /** Draws a choice. A run with a plan makes it only if that is one of {@code plans}. */
     private boolean chooses(double probability, ReleasePlan... plans) {
@@ -198,8 +199,7 @@ final class Rollouts {
 
     /** The faults and the operator's actions look after the groups of one type only. */
     private boolean mayDeploy(Edit edit) {
-        return edit != Edit.ADD_TYPE
-                || !(cluster.setup().hasFaults()
+        return edit != Edit.ADD_TYPE || !(cluster.setup().sharing() != Sharing.NONE || cluster.setup().hasFaults()
                         || cluster.setup().actionCount() > 0
                         || program.has(Operation.UPGRADE)
                         || program.has(Operation.MOVE));
@@ -229,7 +229,7 @@ final class Rollouts {
                 || program.has(Operation.UPGRADE)
                 || cluster.setup().hasFaults()
                 || cluster.setup().snapshotAfterBytes() < Long.MAX_VALUE
-                || !program.has(Operation.SPLIT)) {
+                || !program.has(Operation.SPLIT) || cluster.setup().isShared()) {
             return;
         }
         cluster.awaitOperations();
@@ -263,7 +263,7 @@ final class Rollouts {
     private void deployFaulty() {
         cluster.awaitOperations();
         String group =
-                GroupLayout.nameOf(Cart.KEY, commands.layout().ownerOf(Cart.KEY.sliceOf(ProgramRequests.IDLE_ENTITY)));
+                cluster.groupOf(commands.layout().ownerOf(Cart.KEY.sliceOf(ProgramRequests.IDLE_ENTITY)));
         commands.awaitMembers(group);
         NodeId canary = Draws.any(random, membersOf(group));
         boolean maySkip = systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.FILL_FIELD))
@@ -288,7 +288,8 @@ final class Rollouts {
                     canary,
                     faulty);
         }
-        deploy(current(), List.of(canary));
+        types.checkService();
+deploy(current(), List.of(canary));
         refusedCanary = Optional.empty();
     }
 
@@ -328,7 +329,7 @@ final class Rollouts {
                 "A node with a correct release did not become ready",
                 () -> commands.reasonsNotReady(node).isEmpty()
                         || cluster.invariants().layout().groups(Cart.KEY).stream()
-                                .noneMatch(group -> membersOf(group.name()).contains(node))
+                                .noneMatch(group -> membersOf(cluster.raftGroupOf(group.name())).contains(node))
                         || (mayBeRefused && isRefused() && ++refusals[0] == REFUSED_CHECKS),
                 () -> node + " with " + release + ": " + commands.reasonsNotReady(node));
         return refusals[0] < REFUSED_CHECKS;
@@ -337,7 +338,7 @@ final class Rollouts {
     private boolean isRefused() {
         return cluster.invariants().layout().groups(Cart.KEY).stream()
                 .flatMap(group ->
-                        cluster.nodes().stream().flatMap(node -> commands.status(node, group.name()).stream()))
+                        cluster.nodes().stream().flatMap(node -> commands.status(node, cluster.raftGroupOf(group.name())).stream()))
                 .flatMap(status -> status.group().trouble().stream())
                 .anyMatch(error -> error.contains("can no longer be rolled back"));
     }

@@ -118,7 +118,7 @@ final class UniqueChecker {
         world.node(operator.process().id())
                 .execute(() -> cluster.nodes()
                         .forEach(node -> operator.operations()
-                                .status(Cart.KEY.group(), SimulatedCluster.addressOf(node), TIMEOUT)
+                                .status(cluster.groupOf(0), SimulatedCluster.addressOf(node), TIMEOUT)
                                 .thenAccept(status -> REMEDY.matcher(
                                                 status.views().toString())
                                         .results()

@@ -1,0 +1,106 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.uitto.entity.SimulatedEntityType;
+import org.uitto.laboratory.simulate.cluster.EntityCluster;
+import org.uitto.laboratory.simulate.cluster.EntityProcess;
+import org.uitto.laboratory.simulate.cluster.OperatorAction;
+import org.uitto.laboratory.simulate.cluster.Sharing;
+import org.uitto.log.NodeId;
+import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.internal.cluster.SimulatedProcess;
+
+/** Initializes the entity types on each node, and sends the commands of those beside {@link Cart}. With a shared log, a node initializes them in any order, and some of them late. */
+final class EntityTypes {
+    /** Releases add and remove it. */
+    final AddedType tally;
+
+    /** It comes with the shared log, and keeps no events. */
+    final AddedType meter;
+
+    private final EntityCluster cluster;
+    private final SeededRandom random;
+    private final boolean hasSharedLog;
+    private final double lateChance;
+    private final List<Runnable> postponed = new ArrayList<>();
+    private Set<NodeId> withoutCart = Set.of();
+
+    EntityTypes(EntityCluster cluster) {
+        this.cluster = cluster;
+        this.random = cluster.world().random("entity types");
+        this.tally = new AddedType(cluster, "Tally", true, release -> release.has(Edit.ADD_TYPE) && !release.has(Edit.REMOVE_TYPE));
+        this.meter = new AddedType(cluster, "Meter", false, release -> release.has(Edit.ADD_SHARED_LOG));
+        this.hasSharedLog = cluster.setup().sharing() != Sharing.NONE;
+        this.lateChance = hasSharedLog && random.chance(0.5) ? 0.3 : 0;
+    }
+
+    private List<AddedType> added() {
+        return List.of(tally, meter);
+    }
+
+    /** @param mayBeLate false for a node whose readiness is being checked */
+    void host(EntityProcess node, boolean mayBeLate) {
+        SimulatedProcess process = node.process();
+        List<SimulatedEntityType<?>> types = new ArrayList<>();
+        if (withoutCart.contains(process.id())) {
+            postponed.add(() -> process.execute(node.entities()::host));
+        } else {
+            types.add(node.entities());
+        }
+        added().stream().filter(type -> type.isIn(process)).forEach(type -> types.add(hasSharedLog ? random.below(types.size() + 1) : types.size(), type.on(process)));
+        for (SimulatedEntityType<?> type : types) {
+            if (mayBeLate && !cluster.isFailureFree() && random.chance(lateChance)) {
+                cluster.count("RELEASE: LATE INIT");
+                cluster.world().after(Duration.ofMillis(random.between(1, random.chance(0.8) ? 1_000 : 12_000)), () -> process.execute(type::host));
+            } else {
+                type.host();
+            }
+        }
+    }
+
+    /** Restarts {@code nodes}, which initialize {@link Cart} only after {@code meanwhile} has run. */
+    void withholdCart(List<NodeId> nodes, Runnable meanwhile) {
+        withoutCart = Set.copyOf(nodes);
+        nodes.forEach(cluster::restart);
+        meanwhile.run();
+        withoutCart = Set.of();
+        postponed.forEach(Runnable::run);
+        postponed.clear();
+    }
+
+    /** May send a command to each type that shares the log. */
+    void send(EntityProcess sender) {
+        for (AddedType type : hasSharedLog ? added() : List.<AddedType>of()) {
+            if (type.isIn(sender.process()) && random.chance(0.3)) {
+                boolean mustSucceed = cluster.isFailureFree();
+                type.increment(sender.process()).whenComplete((total, failure) -> cluster.require(failure == null || !mustSucceed || !cluster.isFailureFree(), "A command failed", type.key.name(), failure));
+            }
+        }
+    }
+
+    /** Requires that each type which all nodes have serves, and has its data. */
+    void checkService() {
+        added().stream().filter(AddedType::isDeployed).forEach(type -> cluster.retry("The entity type " + type.key.name() + " is unavailable", () -> type.increment(sender())));
+    }
+
+    private SimulatedProcess sender() {
+        return hasSharedLog ? cluster.commands().process().process() : cluster.processOf(cluster.setup().members().get(0)).orElseThrow();
+    }
+
+    void checkStreams() {
+        added().stream().filter(type -> hasSharedLog && type.isDeployed()).forEach(AddedType::checkStream);
+    }
+
+    List<Runnable> checkpoints() {
+        return added().stream().map(AddedType::checkpoint).toList();
+    }
+
+    /** Returns false if the action could create a type outside the log, which is the only group that the operator looks after. */
+    boolean allows(OperatorAction action) {
+        Release release = Release.of(cluster.commands().process().process().system());
+        return !release.has(Edit.REMOVE_SHARED_LOG) || (action != OperatorAction.NEW_CLUSTER && !(action.name().startsWith("RESTORE") && tally.isDeployed()));
+    }
+}

@@ -121,7 +121,8 @@ final class GroupBootstrap {
         return new ArteryTransport.Discovery(
                 others,
                 () -> {
-                    Duration left = settings.bootstrapDelay().minusNanos(environment.nanoTime() - startedAtNanos);
+                    // No leader can reach the replica of a shared log before that has started.
+Duration left = settings.bootstrapDelay().minusNanos(environment.nanoTime() - startedAtNanos - placement.startDelayNanos(actor.group()));
                     return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
                 },
                 () -> environment.registry().isLoaded()

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.replica;
 
+import org.uitto.replicated.internal.shared.SharedState;
 import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -142,8 +143,7 @@ final class WaitingReads<Command, Event, State> {
 
     /** Makes the callers repeat a batch of queries. Their proxy would take a replica that holds them for one that is down. */
     void postpone(ReadBatch batch) {
-        Rejection reason = new Rejection(
-                ErrorCode.VIEW_BUILDING, "A replica that may have the view is restoring or verifying its state.");
+        Rejection reason = applied.state() instanceof SharedState ? new Rejection(ErrorCode.PART_STARTING, "A replica that may run the entity type is restoring or verifying its state.") : new Rejection(ErrorCode.VIEW_BUILDING, "A replica that may have the view is restoring or verifying its state.");
         for (int i = 0; i < batch.payload().count(); i++) {
             replies.add(batch.proxy(), reason.toResult(batch.firstNumber() + i, batch.attempt()));
         }

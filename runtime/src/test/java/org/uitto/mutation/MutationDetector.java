@@ -36,7 +36,12 @@ public final class MutationDetector {
         String[] words = arguments[0].split(" ", -1);
         Optional<String> noticed = switch (words[0]) {
             case "seeds" -> bySeeds(Long.parseLong(words[1]));
-            case "operator-seeds", "split-seeds", "program-seeds", "release-seeds", "shared-program-seeds", "shared-release-seeds" ->
+            case "operator-seeds",
+                    "split-seeds",
+                    "program-seeds",
+                    "release-seeds",
+                    "shared-program-seeds",
+                    "shared-release-seeds" ->
                 byPreset(
                         words[0].replace("-seeds", ""),
                         Long.parseLong(words[1]),

@@ -122,7 +122,9 @@ final class GroupBootstrap {
                 others,
                 () -> {
                     // No leader can reach the replica of a shared log before that has started.
-Duration left = settings.bootstrapDelay().minusNanos(environment.nanoTime() - startedAtNanos - placement.startDelayNanos(actor.group()));
+                    Duration left = settings.bootstrapDelay()
+                            .minusNanos(
+                                    environment.nanoTime() - startedAtNanos - placement.startDelayNanos(actor.group()));
                     return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
                 },
                 () -> environment.registry().isLoaded()

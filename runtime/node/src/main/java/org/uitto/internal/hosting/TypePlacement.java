@@ -85,7 +85,7 @@ public final class TypePlacement {
 
     private final Map<GroupId, Long> startDelaysNanos = new ConcurrentSkipListMap<>();
 
-private final Set<Placed> pending = new LinkedHashSet<>();
+    private final Set<Placed> pending = new LinkedHashSet<>();
 
     /** The logs that the last census has shown. */
     private Set<GroupId> seenLogs = Set.of();
@@ -183,9 +183,11 @@ private final Set<Placed> pending = new LinkedHashSet<>();
     }
 
     /** Returns for how long the search for a type has delayed the start of a log; 0 for any other group. */
-long startDelayNanos(GroupId group) { return startDelaysNanos.getOrDefault(group, 0L); }
+    long startDelayNanos(GroupId group) {
+        return startDelaysNanos.getOrDefault(group, 0L);
+    }
 
-/** Returns whether a group must not bootstrap, because a shared log may have its type. */
+    /** Returns whether a group must not bootstrap, because a shared log may have its type. */
     boolean holdsBootstrap(GroupId group) {
         Placed placed = types.get(group);
         return placed != null
@@ -418,8 +420,11 @@ long startDelayNanos(GroupId group) { return startDelaysNanos.getOrDefault(group
         if (obstacle.isPresent()) {
             return obstacle;
         }
-        if (!logs().isStarted(log)) { startDelaysNanos.put(log, environment.nanoTime() - placed.sinceNanos); }
-logs().start(log); if (!found.hasData(log)) {
+        if (!logs().isStarted(log)) {
+            startDelaysNanos.put(log, environment.nanoTime() - placed.sinceNanos);
+        }
+        logs().start(log);
+        if (!found.hasData(log)) {
             return found.obstacleToAdd(placed.group(), log);
         } else if (!logs().ensureListed(log)) {
             return Optional.of("this node's journal has not stored the name of the log");

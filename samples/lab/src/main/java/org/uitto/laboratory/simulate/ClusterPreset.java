@@ -31,10 +31,10 @@ public enum ClusterPreset {
     PROGRAMS,
     /** A generated program, with a sequence of releases. */
     RELEASES,
-/** The program of the same seed of {@link #PROGRAMS}, with further types in a shared log. */
-SHARED_PROGRAMS,
-/** Likewise for {@link #RELEASES}. */
-SHARED_RELEASES;
+    /** The program of the same seed of {@link #PROGRAMS}, with further types in a shared log. */
+    SHARED_PROGRAMS,
+    /** Likewise for {@link #RELEASES}. */
+    SHARED_RELEASES;
 
     /**
      * Runs a seed.
@@ -97,18 +97,23 @@ SHARED_RELEASES;
     }
 
     /** Returns the preset whose choices this one makes. */
-private ClusterPreset base() { return this == SHARED_PROGRAMS ? PROGRAMS : this == SHARED_RELEASES ? RELEASES : this; }
+    private ClusterPreset base() {
+        return this == SHARED_PROGRAMS ? PROGRAMS : this == SHARED_RELEASES ? RELEASES : this;
+    }
 
-private ClusterSetup withSharing(World world, ClusterSetup setup) { return this == base() ? setup : setup.withSharedLog(world.random("shared log")); }
+    private ClusterSetup withSharing(World world, ClusterSetup setup) {
+        return this == base() ? setup : setup.withSharedLog(world.random("shared log"));
+    }
 
-private RaftSimulation.Report runPlan(World world, ReleasePlan plan) {
+    private RaftSimulation.Report runPlan(World world, ReleasePlan plan) {
         SeededRandom random = world.random("setup for " + plan);
         ClusterSetup setup = Stream.generate(
                         () -> ClusterSetup.drawn(random, plan.operations(), 0, 0, true, ProtocolVersion.PRESENT))
                 .filter(plan::suits)
                 .findFirst()
                 .orElseThrow();
-        return ClusterSimulation.run(ProgramWorkload.cluster(world, withSharing(world, setup), plan), SimulatedOperator::performAny);
+        return ClusterSimulation.run(
+                ProgramWorkload.cluster(world, withSharing(world, setup), plan), SimulatedOperator::performAny);
     }
 
     /** Returns {@code certain} and up to three of {@code others}, in a random order. */

@@ -106,8 +106,11 @@ public final class SimulateCommand implements Callable<Integer> {
                     "Like --programs, with a sequence of releases of the application, canaries and rollbacks: every acknowledged value survives, or the release is refused before it serves.")
     private boolean releases;
 
-@Option(names = "--shared-log", description = "With --programs or --releases: runs the same programs with further entity types in a shared log. No type looks empty or stops another.")
-private boolean sharedLog;
+    @Option(
+            names = "--shared-log",
+            description =
+                    "With --programs or --releases: runs the same programs with further entity types in a shared log. No type looks empty or stops another.")
+    private boolean sharedLog;
 
     @ArgGroup(exclusive = false)
     private @Nullable ScaleOptions scale;
@@ -153,8 +156,10 @@ private boolean sharedLog;
     }
 
     private int callSilently() throws InterruptedException, IOException {
-        if (sharedLog && !programs && !releases) { throw new ParameterException(spec.commandLine(), "--shared-log needs --programs or --releases."); }
-Path traceFile = trace;
+        if (sharedLog && !programs && !releases) {
+            throw new ParameterException(spec.commandLine(), "--shared-log needs --programs or --releases.");
+        }
+        Path traceFile = trace;
         Path historyFile = history;
         ScaleOptions large = scale;
         if (large != null) {
@@ -263,7 +268,10 @@ Path traceFile = trace;
                         operators,
                         ClusterPreset.SPLITS,
                         splits,
-                        sharedLog ? ClusterPreset.SHARED_PROGRAMS : ClusterPreset.PROGRAMS, programs, sharedLog ? ClusterPreset.SHARED_RELEASES : ClusterPreset.RELEASES, releases)
+                        sharedLog ? ClusterPreset.SHARED_PROGRAMS : ClusterPreset.PROGRAMS,
+                        programs,
+                        sharedLog ? ClusterPreset.SHARED_RELEASES : ClusterPreset.RELEASES,
+                        releases)
                 .entrySet()
                 .stream()
                 .filter(Map.Entry::getValue)

@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.replica;
 
-import org.uitto.replicated.internal.shared.SharedState;
 import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,6 +40,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.ReplyBatcher;
+import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.ReplicaSettings;
@@ -143,7 +143,13 @@ final class WaitingReads<Command, Event, State> {
 
     /** Makes the callers repeat a batch of queries. Their proxy would take a replica that holds them for one that is down. */
     void postpone(ReadBatch batch) {
-        Rejection reason = applied.state() instanceof SharedState ? new Rejection(ErrorCode.PART_STARTING, "A replica that may run the entity type is restoring or verifying its state.") : new Rejection(ErrorCode.VIEW_BUILDING, "A replica that may have the view is restoring or verifying its state.");
+        Rejection reason = applied.state() instanceof SharedState
+                ? new Rejection(
+                        ErrorCode.PART_STARTING,
+                        "A replica that may run the entity type is restoring or verifying its state.")
+                : new Rejection(
+                        ErrorCode.VIEW_BUILDING,
+                        "A replica that may have the view is restoring or verifying its state.");
         for (int i = 0; i < batch.payload().count(); i++) {
             replies.add(batch.proxy(), reason.toResult(batch.firstNumber() + i, batch.attempt()));
         }

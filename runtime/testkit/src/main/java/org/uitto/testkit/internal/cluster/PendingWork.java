@@ -49,7 +49,8 @@ public record PendingWork(SimulatedCluster cluster, Operations operations) {
     /** Returns whether all replicas of {@code group} have applied the same entries, and fails if their states differ nevertheless. */
     private boolean hasConverged(String group, Collection<NodeId> members) {
         List<CompletionStage<ReplicaStatus>> asked = members.stream()
-                .map(node -> operations.status(cluster.raftGroupOf(group), SimulatedCluster.addressOf(node), REPLY_TIMEOUT))
+                .map(node ->
+                        operations.status(cluster.raftGroupOf(group), SimulatedCluster.addressOf(node), REPLY_TIMEOUT))
                 .toList();
         List<ReplicaStatus> replicas = asked.stream().map(cluster::join).toList();
         if (replicas.stream().map(ReplicaStatus::appliedIndex).distinct().count() > 1) {

@@ -166,9 +166,11 @@ public class SimulatedCluster {
     }
 
     /** Returns the Raft group that has the data of an entity type's group: its shared log, or else itself. */
-public String raftGroupOf(String name) { return name; }
+    public String raftGroupOf(String name) {
+        return name;
+    }
 
-/** Fails the run. */
+    /** Fails the run. */
     protected void onViolation(GroupId group, AssertionError violation) {
         world.fail(violation);
     }

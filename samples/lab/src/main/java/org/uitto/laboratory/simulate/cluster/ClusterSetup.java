@@ -1,9 +1,9 @@
 package org.uitto.laboratory.simulate.cluster;
 
-import org.uitto.log.ProtocolVersion;
 import java.time.Duration;
 import java.util.List;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.SeededRandom;
@@ -42,7 +42,8 @@ public record ClusterSetup(
         double diskStoreChance,
         int initialVersion,
         Duration sessionExpiry,
-        boolean hasFaults, Sharing sharing) {
+        boolean hasFaults,
+        Sharing sharing) {
 
     /** Draws a setup. The timeouts are close to those of reference.conf, because the split's own timeouts are chosen for them. */
     public static ClusterSetup drawn(
@@ -98,16 +99,41 @@ public record ClusterSetup(
                 initialVersion,
                 hasFaults && actionCount == 0 && random.chance(0.25)
                         ? Duration.ofMillis(random.between(500, 5_000))
-                        : Duration.ofHours(1), hasFaults, Sharing.NONE); }
+                        : Duration.ofHours(1),
+                hasFaults,
+                Sharing.NONE);
+    }
 
-/** Returns this setup with a shared log. The operator's actions look after one type's groups, or one log. */
-public ClusterSetup withSharedLog(SeededRandom random) {
- boolean isLater = operations.contains(Operation.UPDATE) && !operations.contains(Operation.UPGRADE) && actionCount == 0 && members.size() > 1 && random.chance(0.2);
- return new ClusterSetup(members, machines, clients, isLater ? groups : 1, operations, actionCount, raft, proxy, snapshotAfterBytes, comparesStates, keepsEvents, diskStoreChance, ProtocolVersion.PRESENT, sessionExpiry, hasFaults, isLater ? Sharing.LATER : Sharing.FROM_START);
-}
+    /** Returns this setup with a shared log. The operator's actions look after one type's groups, or one log. */
+    public ClusterSetup withSharedLog(SeededRandom random) {
+        boolean isLater = operations.contains(Operation.UPDATE)
+                && !operations.contains(Operation.UPGRADE)
+                && actionCount == 0
+                && members.size() > 1
+                && random.chance(0.2);
+        return new ClusterSetup(
+                members,
+                machines,
+                clients,
+                isLater ? groups : 1,
+                operations,
+                actionCount,
+                raft,
+                proxy,
+                snapshotAfterBytes,
+                comparesStates,
+                keepsEvents,
+                diskStoreChance,
+                ProtocolVersion.PRESENT,
+                sessionExpiry,
+                hasFaults,
+                isLater ? Sharing.LATER : Sharing.FROM_START);
+    }
 
-/** Returns whether the workload's type is in a shared log. */
-public boolean isShared() { return sharing == Sharing.FROM_START; }
+    /** Returns whether the workload's type is in a shared log. */
+    public boolean isShared() {
+        return sharing == Sharing.FROM_START;
+    }
 
     /** Returns whether nothing in the first phase can lose a command or its reply. */
     public boolean isFailureFree() {

@@ -11,7 +11,6 @@ import org.uitto.core.Transition;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
@@ -36,8 +35,8 @@ public final class CommittedGroup {
 
     private final int number;
 
-/** A shared type has no splits to follow. */
-private final boolean readsEvents;
+    /** A shared type has no splits to follow. */
+    private final boolean readsEvents;
 
     private final GroupId id;
     private final World world;
@@ -55,7 +54,7 @@ private final boolean readsEvents;
         ActorSystem<?> system = cluster.system().system();
         this.number = number;
         this.id = new GroupId(cluster.groupOf(number));
-this.readsEvents = !cluster.setup().isShared();
+        this.readsEvents = !cluster.setup().isShared();
         this.world = cluster.world();
         this.raft = cluster.check(id, members);
         var reader = new ReplicatedBehavior<Object, Object, Integer>() {
@@ -128,7 +127,9 @@ this.readsEvents = !cluster.setup().isShared();
         return new RoleObserver() {
             @Override
             public void onTransition(RoleState before, Transition transition, LogView view) {
-                if (readsEvents) { readUpTo(transition.next().commitIndex(), view); }
+                if (readsEvents) {
+                    readUpTo(transition.next().commitIndex(), view);
+                }
                 if (view.snapshot().isPresent()) {
                     snapshotted.add(node);
                 }

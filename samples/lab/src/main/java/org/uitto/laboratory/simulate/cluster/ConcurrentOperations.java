@@ -84,7 +84,13 @@ final class ConcurrentOperations {
 
     private void perform(Operation operation) {
         switch (operation) {
-            case SPLIT -> { if (setup.isShared()) { commands.requireNoSplit(); } else { cluster.addOperation(split(cluster.isFailureFree())); } }
+            case SPLIT -> {
+                if (setup.isShared()) {
+                    commands.requireNoSplit();
+                } else {
+                    cluster.addOperation(split(cluster.isFailureFree()));
+                }
+            }
             case REBUILD -> cluster.addOperation(rebuild(1 + random.below(12)));
             case BACKUP -> commands.startBackup();
             case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
@@ -110,7 +116,9 @@ final class ConcurrentOperations {
                         () -> node + ": " + commands.reasonsNotReady(node));
             }
         }
-        if (setup.operations().contains(Operation.SPLIT) && !setup.isShared() && invariants.layout().splits().stream().noneMatch(Split::isEffective)) {
+        if (setup.operations().contains(Operation.SPLIT)
+                && !setup.isShared()
+                && invariants.layout().splits().stream().noneMatch(Split::isEffective)) {
             cluster.join(split(true));
         }
         cluster.workload().check();

@@ -1,10 +1,5 @@
 package org.uitto.laboratory.simulate.cluster;
 
-import org.uitto.log.internal.LogView;
-import org.uitto.entity.GroupLayout;
-import org.uitto.core.Transition;
-import org.uitto.core.RoleState;
-import org.uitto.internal.hosting.HostedType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,12 +16,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.uitto.core.RoleState;
+import org.uitto.core.Transition;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
 import org.uitto.entity.SimulatedEntityType;
+import org.uitto.internal.hosting.HostedType;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.log.internal.LogView;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RoleObserver;
@@ -137,12 +137,16 @@ public final class EntityCluster extends SimulatedCluster {
     }
 
     /** Returns the Raft group that has the data of the type's group with this number. */
-public String groupOf(int number) { return raftGroupOf(GroupLayout.nameOf(key, number)); }
+    public String groupOf(int number) {
+        return raftGroupOf(GroupLayout.nameOf(key, number));
+    }
 
-@Override
-public String raftGroupOf(String name) { return setup.isShared() ? HostedType.groupOfLog(Sharing.LOG) : name; }
+    @Override
+    public String raftGroupOf(String name) {
+        return setup.isShared() ? HostedType.groupOfLog(Sharing.LOG) : name;
+    }
 
-Workload workload() {
+    Workload workload() {
         return workload;
     }
 
@@ -232,9 +236,10 @@ Workload workload() {
     EntityProcess withEntities(SimulatedProcess process) {
         SimulatedEntityType.route(
                 process.system(),
-                any -> Objects.requireNonNull(
-                                processes.get(world().runningNode().orElse(OPERATOR)))
-                        .entities());
+                type -> workload.typeOn(
+                        Objects.requireNonNull(
+                                processes.get(world().runningNode().orElse(OPERATOR))),
+                        type));
         EntityProcess started = new EntityProcess(
                 process,
                 new SimulatedEntityType<>(
@@ -337,13 +342,18 @@ Workload workload() {
     @Override
     protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId id) {
         boolean isOfType = id.value().endsWith("-" + key.name());
-if (setup.isShared() && isOfType) {
- return observe(process, id, Optional.empty(), List.of(new RoleObserver() {
-  @Override public void onTransition(RoleState before, Transition transition, LogView log) {
-   require(transition.next().commitIndex() == 0, "A shared type has got a second, empty copy", process, id);
-  }
- }));
-} else if (!isOfType && !id.value().equals(groupOf(0))) { // The workload checks its further types itself.
+        if (setup.isShared() && isOfType) {
+            return observe(process, id, Optional.empty(), List.of(new RoleObserver() {
+                @Override
+                public void onTransition(RoleState before, Transition transition, LogView log) {
+                    require(
+                            transition.next().commitIndex() == 0,
+                            "A shared type has got a second, empty copy",
+                            process,
+                            id);
+                }
+            }));
+        } else if (!isOfType && !id.value().equals(groupOf(0))) { // The workload checks its further types itself.
             return observe(process, id, Optional.empty(), List.of());
         }
         NodeId node = process.id();

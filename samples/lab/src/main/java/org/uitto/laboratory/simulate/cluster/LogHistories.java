@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
-import org.uitto.entity.GroupLayout;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;

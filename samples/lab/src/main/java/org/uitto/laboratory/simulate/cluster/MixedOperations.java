@@ -159,7 +159,11 @@ public final class MixedOperations {
     }
 
     /** Returns the new group; {@code parent} if the drawn slice is its first. */
-    private String split(String parent) { if (cluster.setup().isShared()) { commands.requireNoSplit(); return parent; }
+    private String split(String parent) {
+        if (cluster.setup().isShared()) {
+            commands.requireNoSplit();
+            return parent;
+        }
         commands.upgrade(ProtocolVersion.THIRD);
         EntityGroup slices = commands.layout().groups(cluster.key()).stream()
                 .filter(group -> group.name().equals(parent))

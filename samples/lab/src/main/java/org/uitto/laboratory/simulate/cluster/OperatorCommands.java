@@ -83,10 +83,12 @@ public final class OperatorCommands {
     }
 
     /** Returns the groups that own slices, in the order of their creation. */
-    public List<String> groups() { return cluster.setup().isShared() ? List.of(cluster.groupOf(0)) : groupsOfType(); }
+    public List<String> groups() {
+        return cluster.setup().isShared() ? List.of(cluster.groupOf(0)) : groupsOfType();
+    }
 
-/** Like {@link #groups}, but names a shared type's part instead of its log. */
-public List<String> groupsOfType() {
+    /** Like {@link #groups}, but names a shared type's part instead of its log. */
+    public List<String> groupsOfType() {
         return layout().everOwned(0, EntityTypeKey.SLICES - 1).stream()
                 .map(number -> GroupLayout.nameOf(cluster.key(), number))
                 .toList();
@@ -246,12 +248,16 @@ public List<String> groupsOfType() {
     }
 
     /** Requires that the split of a shared type is refused. */
-void requireNoSplit() {
- String outcome = cluster.join(process().entities().split(1, TIMEOUT).handle((group, failure) -> String.valueOf(failure)));
- cluster.require(outcome.contains("shared log") || (cluster.setup().hasFaults() && outcome.contains("Timeout")), "The split of a shared type was not refused", outcome);
-}
+    void requireNoSplit() {
+        String outcome = cluster.join(
+                process().entities().split(1, TIMEOUT).handle((group, failure) -> String.valueOf(failure)));
+        cluster.require(
+                outcome.contains("shared log") || (cluster.setup().hasFaults() && outcome.contains("Timeout")),
+                "The split of a shared type was not refused",
+                outcome);
+    }
 
-/** Makes all groups use at least this protocol version. */
+    /** Makes all groups use at least this protocol version. */
     public void upgrade(int version) {
         for (String group : groups()) {
             if (configurationOf(group).version() < version) {
@@ -309,7 +315,12 @@ void requireNoSplit() {
     /** Returns what the groups still have to do; empty if nothing. */
     public Optional<String> pendingWork() {
         return new PendingWork(cluster, operations())
-                .find(this::groupsOfType, group -> configurationOf(cluster.raftGroupOf(group)).members().keySet()); }
+                .find(
+                        this::groupsOfType,
+                        group -> configurationOf(cluster.raftGroupOf(group))
+                                .members()
+                                .keySet());
+    }
 
     /** Returns why {@code node} is not ready. */
     public List<String> reasonsNotReady(NodeId node) {

@@ -151,7 +151,11 @@ public final class SimulatedOperator {
         checkAll();
     }
 
-    private void split() { if (nodes.setup().isShared()) { commands.requireNoSplit(); return; }
+    private void split() {
+        if (nodes.setup().isShared()) {
+            commands.requireNoSplit();
+            return;
+        }
         commands.upgrade(ProtocolVersion.THIRD);
         commands.split(random.below(EntityTypeKey.SLICES));
     }

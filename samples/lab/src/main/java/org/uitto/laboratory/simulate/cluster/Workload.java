@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.uitto.entity.Entity;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.SimulatedEntityType;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -72,6 +74,13 @@ public interface Workload {
 
     int requestCount();
 
+    /** Returns the type with this key as {@code process} has it. */
+    default SimulatedEntityType<?> typeOn(EntityProcess process, EntityTypeKey<?> key) {
+        return process.entities();
+    }
+
     /** Initializes the entity type on a node that has started, and whatever else the node runs. */
-default void host(EntityProcess node) { node.entities().host(); }
+    default void host(EntityProcess node) {
+        node.entities().host();
+    }
 }

@@ -1,19 +1,18 @@
 package org.uitto.laboratory.simulate.program;
 
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import static org.uitto.laboratory.simulate.program.HistoryChecker.require;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
@@ -28,8 +27,6 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
-import org.uitto.concurrent.internal.StageFailures;
-
 
 /** An entity type beside {@link Cart}, with its reference model. Its one counter must survive the releases that lack the type, and all that happens to the others. */
 final class AddedType {
@@ -95,12 +92,18 @@ final class AddedType {
 
     /** Returns whether the releases of all nodes have the type. */
     boolean isDeployed() {
-        return cluster.nodes().stream().allMatch(node -> isInRelease.test(Release.of(cluster.systemOf(node).system())));
+        return cluster.nodes().stream()
+                .allMatch(node ->
+                        isInRelease.test(Release.of(cluster.systemOf(node).system())));
     }
 
     SimulatedEntityType<Increment> on(SimulatedProcess process) {
         byProcess.keySet().removeIf(each -> !each.isAlive());
-        return byProcess.computeIfAbsent(process, first -> new SimulatedEntityType<>(process.raft(), Entity.of(key, context -> keepsEvents ? new Counter() : new CounterWithoutEvents())));
+        return byProcess.computeIfAbsent(
+                process,
+                first -> new SimulatedEntityType<>(
+                        process.raft(),
+                        Entity.of(key, context -> keepsEvents ? new Counter() : new CounterWithoutEvents())));
     }
 
     /** Increments the counter, and checks the reply. */
@@ -111,7 +114,12 @@ final class AddedType {
         sentCount++;
         return on(sender).<Total>ask(ENTITY_ID, Increment::new, TIMEOUT).thenApply(total -> {
             if (history == replies) {
-                cluster.require(total.count > before && total.count <= sentCount && replies.add(total.count), "An entity type has lost data, or looks empty", key.name(), total, before);
+                cluster.require(
+                        total.count > before && total.count <= sentCount && replies.add(total.count),
+                        "An entity type has lost data, or looks empty",
+                        key.name(),
+                        total,
+                        before);
                 acknowledged = Math.max(acknowledged, total.count);
             }
             return total;
@@ -133,18 +141,29 @@ final class AddedType {
     void checkStream() {
         SimulatedProcess reader = cluster.commands().process().process();
         long committedCount = acknowledged;
-        boolean isComplete = cluster.retry("A stream of " + key.name() + " keeps failing", () -> CompletionStageConverter.direct(new Events(reader.system(), reader.raft()::eventPages)
-                .currentEventsBySlices(key, 0, EntityTypeKey.SLICES - 1, offset)
-                .runForeach(this::onEvent, reader.system())).thenApply(done -> true)
-                .exceptionallyCompose(failure -> !keepsEvents && StageFailures.causeOf(failure) instanceof EventsGoneException
-                        ? CompletableFuture.completedFuture(false) : CompletableFuture.failedFuture(failure)));
+        boolean isComplete = cluster.retry(
+                "A stream of " + key.name() + " keeps failing",
+                () -> CompletionStageConverter.direct(new Events(reader.system(), reader.raft()::eventPages)
+                                .currentEventsBySlices(key, 0, EntityTypeKey.SLICES - 1, offset)
+                                .runForeach(this::onEvent, reader.system()))
+                        .thenApply(done -> true)
+                        .exceptionallyCompose(
+                                failure -> !keepsEvents && StageFailures.causeOf(failure) instanceof EventsGoneException
+                                        ? CompletableFuture.completedFuture(false)
+                                        : CompletableFuture.failedFuture(failure)));
         cluster.count(isComplete ? "OUTCOME: STREAM COMPLETE" : "OUTCOME: EVENTS GONE");
-        require(!isComplete || streamedCount >= committedCount, "A stream lacks its last events", key.name(), streamedCount, committedCount);
+        require(
+                !isComplete || streamedCount >= committedCount,
+                "A stream lacks its last events",
+                key.name(),
+                streamedCount,
+                committedCount);
     }
 
     private void onEvent(EventEnvelope<EntityEvent> envelope) {
         Object event = envelope.event() instanceof EntityEvent.Happened happened ? happened.event() : envelope.event();
-        cluster.require(event.equals(new Total(++streamedCount)), "A stream has a gap", key.name(), event, streamedCount);
+        cluster.require(
+                event.equals(new Total(++streamedCount)), "A stream has a gap", key.name(), event, streamedCount);
         offset = envelope.offset();
     }
 }

@@ -41,11 +41,11 @@ enum Edit {
     BUG,
     /** A program that logs states does not list a field in {@code @Removed} before it removes it. */
     OMIT_ANNOUNCEMENT,
-/** The settings have {@code uitto.entities.shared-log}. {@link SharedLogRollouts} draws it and its removal. */
-ADD_SHARED_LOG,
-REMOVE_SHARED_LOG;
+    /** The settings have {@code uitto.entities.shared-log}. {@link SharedLogRollouts} draws it and its removal. */
+    ADD_SHARED_LOG,
+    REMOVE_SHARED_LOG;
 
-/** Returns the edit that the previous release must have. */
+    /** Returns the edit that the previous release must have. */
     Optional<Edit> prerequisite() {
         return switch (this) {
             case FILL_FIELD -> Optional.of(ADD_FIELD);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
@@ -14,7 +15,7 @@ import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 
 /** Initializes the entity types on each node, and sends the commands of those beside {@link Cart}. With a shared log, a node initializes them in any order, and some of them late. */
-final class EntityTypes {
+final class HostedTypes {
     /** Releases add and remove it. */
     final AddedType tally;
 
@@ -26,12 +27,16 @@ final class EntityTypes {
     private final boolean hasSharedLog;
     private final double lateChance;
     private final List<Runnable> postponed = new ArrayList<>();
+    /** The latest action. Empty first members are safe only if the leader reaches one during its bootstrap delay, so it must run the log by then. */
+    private OperatorAction action = OperatorAction.BACKUP;
+
     private Set<NodeId> withoutCart = Set.of();
 
-    EntityTypes(EntityCluster cluster) {
+    HostedTypes(EntityCluster cluster) {
         this.cluster = cluster;
         this.random = cluster.world().random("entity types");
-        this.tally = new AddedType(cluster, "Tally", true, release -> release.has(Edit.ADD_TYPE) && !release.has(Edit.REMOVE_TYPE));
+        this.tally = new AddedType(
+                cluster, "Tally", true, release -> release.has(Edit.ADD_TYPE) && !release.has(Edit.REMOVE_TYPE));
         this.meter = new AddedType(cluster, "Meter", false, release -> release.has(Edit.ADD_SHARED_LOG));
         this.hasSharedLog = cluster.setup().sharing() != Sharing.NONE;
         this.lateChance = hasSharedLog && random.chance(0.5) ? 0.3 : 0;
@@ -39,6 +44,14 @@ final class EntityTypes {
 
     private List<AddedType> added() {
         return List.of(tally, meter);
+    }
+
+    SimulatedEntityType<?> on(EntityProcess process, EntityTypeKey<?> key) {
+        return added().stream()
+                .filter(type -> type.key.name().equals(key.name()))
+                .findFirst()
+                .<SimulatedEntityType<?>>map(type -> type.on(process.process()))
+                .orElse(process.entities());
     }
 
     /** @param mayBeLate false for a node whose readiness is being checked */
@@ -50,11 +63,20 @@ final class EntityTypes {
         } else {
             types.add(node.entities());
         }
-        added().stream().filter(type -> type.isIn(process)).forEach(type -> types.add(hasSharedLog ? random.below(types.size() + 1) : types.size(), type.on(process)));
+        added().stream()
+                .filter(type -> type.isIn(process))
+                .forEach(type ->
+                        types.add(hasSharedLog ? random.below(types.size() + 1) : types.size(), type.on(process)));
         for (SimulatedEntityType<?> type : types) {
-            if (mayBeLate && !cluster.isFailureFree() && random.chance(lateChance)) {
+            if (mayBeLate
+                    && action != OperatorAction.FIRST_MEMBERS_RETURN
+                    && !cluster.isFailureFree()
+                    && random.chance(lateChance)) {
                 cluster.count("RELEASE: LATE INIT");
-                cluster.world().after(Duration.ofMillis(random.between(1, random.chance(0.8) ? 1_000 : 12_000)), () -> process.execute(type::host));
+                cluster.world()
+                        .after(
+                                Duration.ofMillis(random.between(1, random.chance(0.8) ? 1_000 : 12_000)),
+                                () -> process.execute(type::host));
             } else {
                 type.host();
             }
@@ -76,18 +98,28 @@ final class EntityTypes {
         for (AddedType type : hasSharedLog ? added() : List.<AddedType>of()) {
             if (type.isIn(sender.process()) && random.chance(0.3)) {
                 boolean mustSucceed = cluster.isFailureFree();
-                type.increment(sender.process()).whenComplete((total, failure) -> cluster.require(failure == null || !mustSucceed || !cluster.isFailureFree(), "A command failed", type.key.name(), failure));
+                type.increment(sender.process())
+                        .whenComplete((total, failure) -> cluster.require(
+                                failure == null || !mustSucceed || !cluster.isFailureFree(),
+                                "A command failed",
+                                type.key.name(),
+                                failure));
             }
         }
     }
 
     /** Requires that each type which all nodes have serves, and has its data. */
     void checkService() {
-        added().stream().filter(AddedType::isDeployed).forEach(type -> cluster.retry("The entity type " + type.key.name() + " is unavailable", () -> type.increment(sender())));
+        added().stream()
+                .filter(AddedType::isDeployed)
+                .forEach(type -> cluster.retry(
+                        "The entity type " + type.key.name() + " is unavailable", () -> type.increment(sender())));
     }
 
     private SimulatedProcess sender() {
-        return hasSharedLog ? cluster.commands().process().process() : cluster.processOf(cluster.setup().members().get(0)).orElseThrow();
+        return hasSharedLog
+                ? cluster.commands().process().process()
+                : cluster.processOf(cluster.setup().members().get(0)).orElseThrow();
     }
 
     void checkStreams() {
@@ -99,8 +131,12 @@ final class EntityTypes {
     }
 
     /** Returns false if the action could create a type outside the log, which is the only group that the operator looks after. */
-    boolean allows(OperatorAction action) {
+    boolean prepare(OperatorAction next) {
+        action = next;
         Release release = Release.of(cluster.commands().process().process().system());
-        return !release.has(Edit.REMOVE_SHARED_LOG) || (action != OperatorAction.NEW_CLUSTER && !(action.name().startsWith("RESTORE") && tally.isDeployed()));
+        return !release.has(Edit.REMOVE_SHARED_LOG)
+                || (action != OperatorAction.NEW_CLUSTER
+                        && action != OperatorAction.FIRST_MEMBERS_RETURN
+                        && !(action.name().startsWith("RESTORE") && tally.isDeployed()));
     }
 }

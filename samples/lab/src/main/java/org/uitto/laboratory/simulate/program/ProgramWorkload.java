@@ -1,6 +1,5 @@
 package org.uitto.laboratory.simulate.program;
 
-import java.util.TreeSet;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -69,7 +69,7 @@ public final class ProgramWorkload implements Workload {
     private final ViewChecker views;
     private final UniqueChecker unique;
     private final Rollouts rollouts;
-private final EntityTypes types;
+    private final HostedTypes types;
     private final Map<ActorSystem<?>, ActorRef<StatusReply<View>>> observers = new HashMap<>();
     /** The time by which the latest erasure of an entity was committed. */
     private final Map<String, Long> erasedNanos = new HashMap<>();
@@ -79,7 +79,7 @@ private final EntityTypes types;
     private long undoneNanos = -1;
 
     private List<Runnable> settledTypes = List.of();
-private int sentSinceCheck;
+    private int sentSinceCheck;
     private boolean hasForeignNodes;
     private boolean isReceiverFailing;
 
@@ -91,8 +91,8 @@ private int sentSinceCheck;
         this.client = new ProgramRequests(program, cluster);
         this.views = new ViewChecker(program, cluster);
         this.unique = new UniqueChecker(program, cluster);
-        this.types = new EntityTypes(cluster);
-this.rollouts = new Rollouts(program, cluster, random, plan, types);
+        this.types = new HostedTypes(cluster);
+        this.rollouts = new Rollouts(program, cluster, random, plan, types);
         Stream.concat(Stream.of(program.style(), program.state()), program.features().stream())
                 .forEach(choice -> cluster.count("PROGRAM: " + choice));
     }
@@ -106,9 +106,19 @@ this.rollouts = new Rollouts(program, cluster, random, plan, types);
                 .orElseThrow();
         Program program =
                 setup.groups() == 1 && world.random("unique keys").chance(0.5) ? drawn.withUniqueKeys() : drawn;
-        Set<Edit> edits = new TreeSet<>(plan == null ? Rollouts.firstEdits(program, world.random("first release")) : plan.first);
-if (setup.isShared()) { edits.addAll(world.random("first types").chance(0.5) ? List.of(Edit.ADD_SHARED_LOG) : List.of(Edit.ADD_SHARED_LOG, Edit.ADD_TYPE)); }
-return new EntityCluster(world, setup, Cart.KEY, new Release(program, edits).config(),
+        Set<Edit> edits =
+                new TreeSet<>(plan == null ? Rollouts.firstEdits(program, world.random("first release")) : plan.first);
+        if (setup.isShared()) {
+            edits.addAll(
+                    world.random("first types").chance(0.5)
+                            ? List.of(Edit.ADD_SHARED_LOG)
+                            : List.of(Edit.ADD_SHARED_LOG, Edit.ADD_TYPE));
+        }
+        return new EntityCluster(
+                world,
+                setup,
+                Cart.KEY,
+                new Release(program, edits).config(),
                 cluster -> new ProgramWorkload(program, cluster, plan));
     }
 
@@ -128,7 +138,14 @@ return new EntityCluster(world, setup, Cart.KEY, new Release(program, edits).con
     }
 
     @Override
-    public void host(EntityProcess node) { types.host(node, rollouts.mayServe(node)); }
+    public void host(EntityProcess node) {
+        types.host(node, rollouts.mayServe(node));
+    }
+
+    @Override
+    public SimulatedEntityType<?> typeOn(EntityProcess process, EntityTypeKey<?> key) {
+        return types.on(process, key);
+    }
 
     /** Spawns an actor that belongs to no node, and passes on the replies that it gets. */
     static ActorRef<StatusReply<View>> observer(ActorSystem<?> system, String name, Consumer<View> receiver) {
@@ -149,7 +166,7 @@ return new EntityCluster(world, setup, Cart.KEY, new Release(program, edits).con
     @Override
     public void populate() {
         awaitReply(operator(), ProgramRequests.IDLE_ENTITY, Kind.ADD);
-types.checkService();
+        types.checkService();
         if (program.has(Feature.FAILING_RECEIVER)) {
             long startMillis = random.between(0, 3_000);
             world.after(Duration.ofMillis(startMillis), () -> isReceiverFailing = true);
@@ -180,7 +197,9 @@ types.checkService();
         if (rollouts.mayServe(sender) && sentSinceCheck++ < MAX_REQUESTS_PER_CHECK) {
             client.sendAny(sender, entityId);
             unique.send(sender);
-if (!hasForeignNodes) { types.send(sender); }
+            if (!hasForeignNodes) {
+                types.send(sender);
+            }
             if (program.has(Feature.VIEWS) && random.chance(0.3)) {
                 views.send(sender);
             }
@@ -226,8 +245,10 @@ if (!hasForeignNodes) { types.send(sender); }
         if (action == OperatorAction.RECOVER) {
             cluster.commands().awaitEventHistories();
         }
-        if (!types.allows(action)) { return false; }
-hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
+        if (!types.prepare(action)) {
+            return false;
+        }
+        hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
         client.usesKeys = action != OperatorAction.CLOCK_JUMP;
         boolean splits = action == OperatorAction.SPLIT || action == OperatorAction.MIXED;
         return action != OperatorAction.DIVERGENT_SNAPSHOT && !(splits && program.has(Feature.UNIQUE));
@@ -257,7 +278,10 @@ hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
         long nanos = world.nowNanos();
         long settled = settledNanos;
         List<Runnable> others = types.checkpoints();
-return () -> { onUndone(nanos, settled); others.forEach(Runnable::run); };
+        return () -> {
+            onUndone(nanos, settled);
+            others.forEach(Runnable::run);
+        };
     }
 
     /** The current history may lack the commands without a reply by {@code nanos}, and repeat the messages since {@code settled}. */
@@ -277,7 +301,8 @@ return () -> { onUndone(nanos, settled); others.forEach(Runnable::run); };
     }
 
     @Override
-    public void onRecovery(Predicate<String> isAffected) { settledTypes.forEach(Runnable::run);
+    public void onRecovery(Predicate<String> isAffected) {
+        settledTypes.forEach(Runnable::run);
         onUndone(settledNanos, settledNanos);
         client.requests.forEach(request -> request.mayLoseMessages |= request.sentNanos >= settledNanos);
     }
@@ -294,8 +319,8 @@ return () -> { onUndone(nanos, settled); others.forEach(Runnable::run); };
             client.requests.forEach(request -> request.mayRepeatMessages = true);
         }
         types.checkService();
-Map<String, View> states = settle();
-types.checkStreams();
+        Map<String, View> states = settle();
+        types.checkStreams();
         sentSinceCheck = 0;
         cluster.commands().upgrade(ProtocolVersion.PRESENT); // A restore or a split may have left an old version.
         ActorSystem<?> system = operator().process().system();
@@ -383,7 +408,7 @@ types.checkStreams();
             }
             if (pending.isEmpty()) {
                 settledNanos = world.nowNanos();
-settledTypes = types.checkpoints();
+                settledTypes = types.checkpoints();
                 return states;
             }
             HistoryChecker.require(world.nowNanos() < endNanos, "The run does not settle", pending.get());
@@ -413,7 +438,8 @@ settledTypes = types.checkpoints();
         }
         var messages = operator().operations().messages();
         boolean isFound = false;
-        for (String group : cluster.commands().groupsOfType()) { for (MessageStatus.Problem problem : cluster.retry(
+        for (String group : cluster.commands().groupsOfType()) {
+            for (MessageStatus.Problem problem : cluster.retry(
                             "Messages cannot be listed", () -> messages.list(group, 100, TIMEOUT))
                     .problems()) {
                 if (problem.kind() == MessageStatus.Kind.PARKED

@@ -1,6 +1,5 @@
 package org.uitto.laboratory.simulate.program;
 
-import org.uitto.laboratory.simulate.cluster.Sharing;
 import com.typesafe.config.ConfigFactory;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.laboratory.simulate.cluster.Operation;
+import org.uitto.laboratory.simulate.cluster.Sharing;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Change;
@@ -110,9 +110,11 @@ public final class Release {
         return edits.contains(edit);
     }
 
-    boolean namesSharedLog() { return has(Edit.ADD_SHARED_LOG) && !has(Edit.REMOVE_SHARED_LOG); }
+    boolean namesSharedLog() {
+        return has(Edit.ADD_SHARED_LOG) && !has(Edit.REMOVE_SHARED_LOG);
+    }
 
-Set<Edit> edits() {
+    Set<Edit> edits() {
         return new TreeSet<>(edits);
     }
 
@@ -165,8 +167,11 @@ Set<Edit> edits() {
                 "pekko.actor.serialization-bindings",
                 Values.Value.class,
                 program.has(Feature.JACKSON) ? "jackson-json" : "uitto-kryo"));
-        if (namesSharedLog()) { lines.add("uitto.entities.shared-log = " + Sharing.LOG); }
-if (!program.has(Feature.JACKSON)) { lines.addAll(kryoIds());
+        if (namesSharedLog()) {
+            lines.add("uitto.entities.shared-log = " + Sharing.LOG);
+        }
+        if (!program.has(Feature.JACKSON)) {
+            lines.addAll(kryoIds());
         } else if (has(Edit.ADD_FIELD)) {
             Class<?> migration = has(Edit.REMOVE_MIGRATION)
                     ? StateMigration.Refusing.class

@@ -1,6 +1,5 @@
 package org.uitto.laboratory.simulate.program;
 
-import org.uitto.laboratory.simulate.cluster.Sharing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,7 +14,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
 import org.uitto.entity.Split.Phase;
 import org.uitto.laboratory.simulate.cluster.Draws;
@@ -23,6 +21,7 @@ import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.cluster.OperatorCommands;
+import org.uitto.laboratory.simulate.cluster.Sharing;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.OldVersions;
@@ -41,8 +40,8 @@ final class Rollouts {
     /** The checks after which a node counts as refused, because it has had the time to ask each peer for a complete state. */
     private static final int REFUSED_CHECKS = 25;
 
-    private final EntityTypes types;
-private final SharedLogRollouts sharedLog;
+    private final HostedTypes types;
+    private final SharedLogRollouts sharedLog;
 
     private final Program program;
     private final EntityCluster cluster;
@@ -53,14 +52,19 @@ private final SharedLogRollouts sharedLog;
     private Optional<NodeId> refusedCanary = Optional.empty();
     private boolean hasRolledBackFill;
 
-    Rollouts(Program program, EntityCluster cluster, SeededRandom random, @Nullable ReleasePlan plan, EntityTypes types) {
+    Rollouts(
+            Program program,
+            EntityCluster cluster,
+            SeededRandom random,
+            @Nullable ReleasePlan plan,
+            HostedTypes types) {
         this.plan = plan;
         this.program = program;
         this.cluster = cluster;
         this.commands = cluster.commands();
         this.random = random;
         this.types = types;
-this.sharedLog = new SharedLogRollouts(cluster, types);
+        this.sharedLog = new SharedLogRollouts(cluster, types);
         systems.put(current(), cluster.system());
     }
 
@@ -69,7 +73,8 @@ this.sharedLog = new SharedLogRollouts(cluster, types);
         Set<Edit> edits = new TreeSet<>(possibleEdits(program, Set.of()));
         edits.removeIf(edit -> edit == Edit.REMOVE_IDS ? program.has(Operation.UPDATE) : random.chance(0.6));
         edits.remove(Edit.ADD_TYPE);
-        return edits; }
+        return edits;
+    }
 
     private static List<Edit> possibleEdits(Program program, Set<Edit> present) {
         return Stream.of(Edit.values())
@@ -123,8 +128,10 @@ this.sharedLog = new SharedLogRollouts(cluster, types);
                 next.add(edit);
             }
         }
-        if (plan == null || cluster.setup().sharing() == Sharing.LATER) { sharedLog.addEdits(next); }
-if (next.contains(Edit.WIDEN_TO_LONG) && !before.contains(Edit.WIDEN_TO_LONG) && random.chance(0.3)) {
+        if (plan == null || cluster.setup().sharing() == Sharing.LATER) {
+            sharedLog.addEdits(next);
+        }
+        if (next.contains(Edit.WIDEN_TO_LONG) && !before.contains(Edit.WIDEN_TO_LONG) && random.chance(0.3)) {
             cluster.count("RELEASE: SKIPPED");
             next.add(Edit.WIDEN_TO_BOXED);
         }
@@ -144,7 +151,8 @@ if (next.contains(Edit.WIDEN_TO_LONG) && !before.contains(Edit.WIDEN_TO_LONG) &&
         boolean isCanary = mayRollBack && chooses(0.2, ReleasePlan.FILLED_CANARY, ReleasePlan.DURABLE_CANARY);
         List<NodeId> updated =
                 isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
-        deploy(next, updated); types.checkService();
+        deploy(next, updated);
+        types.checkService();
         if (isCanary || (mayRollBack && chooses(0.3, ReleasePlan.REMOVAL, ReleasePlan.UNUSED_FIELD))) {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
             cluster.faults().handOver();
@@ -176,8 +184,13 @@ if (next.contains(Edit.WIDEN_TO_LONG) && !before.contains(Edit.WIDEN_TO_LONG) &&
                 awaitEqualReplicas();
                 cluster.clients().setIdle(false);
             }
-            types.checkService(); }
-if (plan == null) { sharedLog.mayWithholdType(() -> forEachReplica(this::requestSnapshot)); } }
+            types.checkService();
+        }
+        if (plan == null) {
+            sharedLog.mayRestartAll(current());
+            sharedLog.mayWithholdType(() -> forEachReplica(this::requestSnapshot));
+        }
+    }
 
     /** Draws a choice. A run with a plan makes it only if that is one of {@code plans}. */
     private boolean chooses(double probability, ReleasePlan... plans) {
@@ -199,7 +212,9 @@ if (plan == null) { sharedLog.mayWithholdType(() -> forEachReplica(this::request
 
     /** The faults and the operator's actions look after the groups of one type only. */
     private boolean mayDeploy(Edit edit) {
-        return edit != Edit.ADD_TYPE || !(cluster.setup().sharing() != Sharing.NONE || cluster.setup().hasFaults()
+        return edit != Edit.ADD_TYPE
+                || !(cluster.setup().sharing() != Sharing.NONE
+                        || cluster.setup().hasFaults()
                         || cluster.setup().actionCount() > 0
                         || program.has(Operation.UPGRADE)
                         || program.has(Operation.MOVE));
@@ -229,7 +244,8 @@ if (plan == null) { sharedLog.mayWithholdType(() -> forEachReplica(this::request
                 || program.has(Operation.UPGRADE)
                 || cluster.setup().hasFaults()
                 || cluster.setup().snapshotAfterBytes() < Long.MAX_VALUE
-                || !program.has(Operation.SPLIT) || cluster.setup().isShared()) {
+                || !program.has(Operation.SPLIT)
+                || cluster.setup().isShared()) {
             return;
         }
         cluster.awaitOperations();
@@ -262,8 +278,7 @@ if (plan == null) { sharedLog.mayWithholdType(() -> forEachReplica(this::request
     /** Starts a canary that cannot read the idle entity, because of a bug or because its migration was skipped. It must not become ready. */
     private void deployFaulty() {
         cluster.awaitOperations();
-        String group =
-                cluster.groupOf(commands.layout().ownerOf(Cart.KEY.sliceOf(ProgramRequests.IDLE_ENTITY)));
+        String group = cluster.groupOf(commands.layout().ownerOf(Cart.KEY.sliceOf(ProgramRequests.IDLE_ENTITY)));
         commands.awaitMembers(group);
         NodeId canary = Draws.any(random, membersOf(group));
         boolean maySkip = systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.FILL_FIELD))
@@ -289,7 +304,7 @@ if (plan == null) { sharedLog.mayWithholdType(() -> forEachReplica(this::request
                     faulty);
         }
         types.checkService();
-deploy(current(), List.of(canary));
+        deploy(current(), List.of(canary));
         refusedCanary = Optional.empty();
     }
 
@@ -329,7 +344,8 @@ deploy(current(), List.of(canary));
                 "A node with a correct release did not become ready",
                 () -> commands.reasonsNotReady(node).isEmpty()
                         || cluster.invariants().layout().groups(Cart.KEY).stream()
-                                .noneMatch(group -> membersOf(cluster.raftGroupOf(group.name())).contains(node))
+                                .noneMatch(group -> membersOf(cluster.raftGroupOf(group.name()))
+                                        .contains(node))
                         || (mayBeRefused && isRefused() && ++refusals[0] == REFUSED_CHECKS),
                 () -> node + " with " + release + ": " + commands.reasonsNotReady(node));
         return refusals[0] < REFUSED_CHECKS;
@@ -337,8 +353,8 @@ deploy(current(), List.of(canary));
 
     private boolean isRefused() {
         return cluster.invariants().layout().groups(Cart.KEY).stream()
-                .flatMap(group ->
-                        cluster.nodes().stream().flatMap(node -> commands.status(node, cluster.raftGroupOf(group.name())).stream()))
+                .flatMap(group -> cluster.nodes().stream()
+                        .flatMap(node -> commands.status(node, cluster.raftGroupOf(group.name())).stream()))
                 .flatMap(status -> status.group().trouble().stream())
                 .anyMatch(error -> error.contains("can no longer be rolled back"));
     }

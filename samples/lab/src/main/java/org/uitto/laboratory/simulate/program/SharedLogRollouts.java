@@ -12,10 +12,10 @@ import org.uitto.testkit.SeededRandom;
 /** The parts of the {@link Rollouts} that only runs with a shared log have. They have their own random numbers, so a seed has the same other choices without the log. */
 final class SharedLogRollouts {
     private final EntityCluster cluster;
-    private final EntityTypes types;
+    private final HostedTypes types;
     private final SeededRandom random;
 
-    SharedLogRollouts(EntityCluster cluster, EntityTypes types) {
+    SharedLogRollouts(EntityCluster cluster, HostedTypes types) {
         this.cluster = cluster;
         this.types = types;
         this.random = cluster.world().random("releases with a shared log");
@@ -42,6 +42,15 @@ final class SharedLogRollouts {
         }
     }
 
+    /** May stop all nodes at once after the setting was removed, so that only their disks show where the types are. */
+    void mayRestartAll(Set<Edit> release) {
+        if (release.contains(Edit.REMOVE_SHARED_LOG) && random.chance(0.5)) {
+            cluster.count("RELEASE: RESTART WITHOUT THE SETTING");
+            cluster.nodes().forEach(cluster::restart);
+            types.checkService();
+        }
+    }
+
     /** May run some nodes or all without {@link Cart} for a while. The other types must serve meanwhile, and the log moves on. */
     void mayWithholdType(Runnable snapshots) {
         if (!cluster.setup().isShared() || random.chance(0.6)) {
@@ -49,7 +58,9 @@ final class SharedLogRollouts {
         }
         cluster.awaitOperations();
         boolean isEverywhere = random.chance(0.3);
-        List<NodeId> nodes = cluster.nodes().stream().filter(node -> isEverywhere || random.chance(0.5)).toList();
+        List<NodeId> nodes = cluster.nodes().stream()
+                .filter(node -> isEverywhere || random.chance(0.5))
+                .toList();
         cluster.count("RELEASE: TYPE WITHHELD");
         types.withholdCart(nodes, () -> {
             for (long left = random.between(1, 3); left > 0; left--) {

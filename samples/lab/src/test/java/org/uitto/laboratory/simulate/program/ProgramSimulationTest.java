@@ -172,7 +172,9 @@ class ProgramSimulationTest {
 
     private static void assertEveryKindOfRelease(Set<String> choices) {
         Stream.concat(
-                        Stream.of(Edit.values()).map(Edit::name),
+                        Stream.of(Edit.values())
+                                .filter(edit -> edit != Edit.ADD_SHARED_LOG && edit != Edit.REMOVE_SHARED_LOG)
+                                .map(Edit::name),
                         Stream.of(
                                 "ROLLED BACK",
                                 "CANARY ROLLED BACK",

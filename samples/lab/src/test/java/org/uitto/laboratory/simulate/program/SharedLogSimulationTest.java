@@ -1,0 +1,107 @@
+package org.uitto.laboratory.simulate.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.uitto.laboratory.simulate.ClusterPreset;
+import org.uitto.laboratory.simulate.SeedSearch;
+
+/** Runs the generated programs with a shared log. A run throws if it differs from the reference model, which does not know of the log. */
+class SharedLogSimulationTest {
+    /** Returns the choices that the seeds have made. */
+    private static Set<String> run(ClusterPreset preset, long... seeds) {
+        Set<String> choices = new TreeSet<>();
+        LongStream.of(seeds)
+                .forEach(seed -> choices.addAll(preset.run(seed).faults().keySet()));
+        return choices;
+    }
+
+    private static List<String> programOf(Set<String> choices) {
+        return choices.stream()
+                .filter(choice -> choice.startsWith("PROGRAM: ") || choice.startsWith("OPERATION: "))
+                .toList();
+    }
+
+    private static void assertChoices(Set<String> choices, String... expected) {
+        assertEquals(
+                List.of(),
+                List.of(expected).stream()
+                        .filter(choice -> !choices.contains(choice))
+                        .toList());
+    }
+
+    @Test
+    void aProgramMatchesTheModelWithAndWithoutASharedLog() {
+        Set<String> shared = run(ClusterPreset.SHARED_PROGRAMS, 12);
+
+        assertEquals(programOf(run(ClusterPreset.PROGRAMS, 12)), programOf(shared));
+        assertTrue(shared.contains("OUTCOME: STREAM COMPLETE") || shared.contains("OUTCOME: EVENTS GONE"));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aSeedRunsTheSameEachTime() {
+        assertEquals(
+                ClusterPreset.SHARED_PROGRAMS.run(1).traceHash(),
+                ClusterPreset.SHARED_PROGRAMS.run(1).traceHash());
+    }
+
+    @Tag("thorough")
+    @Test
+    void anEntityWithAStashedMessageCanBeDeleted() {
+        assertChoices(
+                run(ClusterPreset.SHARED_PROGRAMS, 18, 20), "PROGRAM: STASH", "PROGRAM: MESSAGES", "PROGRAM: DELETE");
+    }
+
+    @Tag("thorough")
+    @Test
+    void emptyFirstMembersDoNotBootstrapALogThatHasMoved() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 2), "FIRST_MEMBERS_RETURN");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aReadWaitsForReplicasThatAreStarting() {
+        assertChoices(run(ClusterPreset.SHARED_RELEASES, 13, 19), "RELEASE: LATE INIT");
+    }
+
+    @Tag("long")
+    @Test
+    void aSearchOfProgramsMatchesTheModel() {
+        SeedSearch.run(
+                1,
+                Long.getLong("uitto.simulation.program-seeds", 100),
+                seed -> run(ClusterPreset.SHARED_PROGRAMS, seed),
+                choices -> assertChoices(
+                        choices,
+                        "RESTORE",
+                        "RECOVER",
+                        "OPERATION: ERASE",
+                        "OUTCOME: EVENTS GONE",
+                        "OUTCOME: STREAM COMPLETE"));
+    }
+
+    @Tag("long")
+    @Test
+    void aSearchOfReleasesAddsAndRemovesTypesAndTheSetting() {
+        SeedSearch.run(
+                1,
+                Long.getLong("uitto.simulation.release-seeds", 75),
+                seed -> run(ClusterPreset.SHARED_RELEASES, seed),
+                choices -> assertChoices(
+                        choices,
+                        "RELEASE: ADD_TYPE",
+                        "RELEASE: REMOVE_TYPE",
+                        "RELEASE: ADD_SHARED_LOG",
+                        "RELEASE: REMOVE_SHARED_LOG",
+                        "RELEASE: LATE INIT",
+                        "RELEASE: TYPE WITHHELD",
+                        "RELEASE: RESTART WITHOUT THE SETTING"));
+    }
+}

@@ -72,6 +72,20 @@ groups:
         annotations:
           summary: View {{ $labels.view }} of {{ $labels.entity_type }} has a problem on node {{ $labels.node }}. Run status for the reason.
 
+      - alert: UittoTypeFailed
+        expr: uitto_shared_type{state="failed"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Node {{ $labels.node }} cannot load entity type {{ $labels.entity_type }}, whose data is kept. Run status for the reason.
+
+      - alert: UittoTypeNotRunning
+        expr: uitto_shared_type{state=~"waiting|suspended"} > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Entity type {{ $labels.entity_type }} is {{ $labels.state }} on node {{ $labels.node }}. Run status for the reason.
+
       - alert: UittoTooFewVoters
         expr: sum by (cluster) (uitto_node_missing_voters) > 0
         for: 10m

@@ -2,7 +2,7 @@
 import {get, parameters, url} from './api.js';
 import {command} from './commands.js';
 import {
-  card, className, duration, element, empty, entityTable, error, form, heading, later, link, muted, number, pager, table, typeLink,
+  card, className, duration, element, empty, entityTable, error, form, heading, later, link, muted, number, pager, plural, table, typeLink,
 } from './elements.js';
 import {fieldsOf, parse, tree, valuesOf} from './json.js';
 import {viewLink} from './views.js';
@@ -16,11 +16,16 @@ function goToId(name) {
     element('button.button', 'Open'));
 }
 
+function placeOf(name, groups) {
+  const log = groups.find(group => group.types.some(type => type.name === name));
+  return element('span.place', log?.name ?? plural(groups.filter(group => group.type === name).length, 'group'));
+}
+
 export function typesPage() {
   return [heading('Entities'), card(null, later(Promise.all([get('types'), get('status')]), ([{types}, {cluster}]) => types.length === 0
     ? empty('The nodes that respond run no entity types. An application adds them with ClusterSharding.init.')
-    : table(['Type', '#Entities', '#Groups', 'Views', 'Go to an id'], types.map(({name, count, error: reason}) => [
-      element('strong', typeLink(name)), reason ? error(reason) : number(count), cluster.groups.filter(group => group.type === name).length,
+    : table(['Type', '#Entities', 'Stored in', 'Views', 'Go to an id'], types.map(({name, count, error: reason}) => [
+      element('strong', typeLink(name)), reason ? error(reason) : number(count), placeOf(name, cluster.groups),
       [...new Set(cluster.views.filter(view => view.type === name).map(view => view.name))].map((view, index) => [index > 0 && ', ', viewLink(name, view)]),
       goToId(name)]))))];
 }

@@ -1,7 +1,7 @@
 // The first page: whether all is well, and otherwise what to do.
 import {url} from './api.js';
 import {command} from './commands.js';
-import {badge, card, duration, element, entityLink, link, muted, number, plural, table} from './elements.js';
+import {badge, card, duration, element, entityLink, link, muted, number, plural, table, typeLink} from './elements.js';
 import {isReady} from './views.js';
 
 const SHOWN_DETAILS = 4;
@@ -38,10 +38,17 @@ const unhealthyFirst = (a, b) => b.problems.length - a.problems.length
   || (a.type ?? '').localeCompare(b.type ?? '') || a.name.localeCompare(b.name, 'en', {numeric: true});
 
 function groupTable(groups) {
-  return table(['Group', 'Status', 'Leader', 'Voters', '#Entries per second', '#Lag in entries'], groups.map(group => [
+  return table(['Group', 'Status', 'Leader', 'Voters', '#Entries per second', '#Lag in entries'], groups.flatMap(group => [[
     group.type ? link(url('/ids', {type: group.type}), group.name) : group.name,
     group.problems.length ? badge(group.leader ? 'warning' : 'problem', group.problems.join(', ')) : badge('good', 'Available'),
-    group.leader ?? '–', group.voters?.join(', '), number(group.writes), number(group.lag)]));
+    group.leader ?? '–', group.voters?.join(', '), number(group.writes), number(group.lag)],
+  ...group.types.map(type => typeRow(type, group))]));
+}
+
+/** Shows a type below its shared log, whose leader and figures it has. */
+function typeRow({name, is_served: isServed, notes}, log) {
+  const status = notes ? badge(isServed ? 'warning' : 'problem', notes) : log.leader ? badge('good', 'Available') : badge('problem', 'no leader');
+  return [element('span.part', typeLink(name)), status, '', '', '', ''];
 }
 
 function tiles({nodes, groups, views, backup, findings, failed_count: failedCount}) {

@@ -1,8 +1,14 @@
 package org.uitto;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -12,19 +18,28 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.japi.Pair;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.hosting.TypeLookup;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.MessageStatus.Problem;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.messaging.MessageBacklogs;
 import org.uitto.replicated.internal.messaging.MessageCommand;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
 
 /**
  * The admin API for the messages of {@code thenSend}. A message is parked in the group of its receiver, and undelivered in that of its
  * sender. The results fail like an {@code ask}. Nodes with {@code uitto.remoting.require-operator-certificate} let only operators discard. Thread-safe.
+ *
+ * <p>The name of a shared log stands for the types that its leader runs. The ids of its problems then start with the type's
+ * group and {@code |}.
  */
 public final class DurableMessages {
     private static final int MAX_LIMIT = 1_000;
@@ -32,8 +47,11 @@ public final class DurableMessages {
     private final ActorSystem<?> system;
     private final Function<String, ActorRef<Object>> proxies;
     private final LeaderSearch search;
+    private final TypeLookup lookup;
 
-    DurableMessages(ActorSystem<?> system, Function<String, ActorRef<Object>> proxies, LeaderSearch search) {
+    DurableMessages(
+            ActorSystem<?> system, Function<String, ActorRef<Object>> proxies, LeaderSearch search, TypeLookup lookup) {
+        this.lookup = lookup;
         this.search = search;
         this.system = system;
         this.proxies = proxies;
@@ -41,10 +59,11 @@ public final class DurableMessages {
 
     /** Reads the current backlog of a group, without its problems. */
     public CompletionStage<MessageStatus> status(String group, Duration timeout) {
-        return ask(
+        return statusOf(
                 group,
-                replyTo -> new ReadOnlyRequest(Consistency.linearizable(), new MessageCommand.GetStatus(0, replyTo)),
-                timeout);
+                0,
+                timeout,
+                replyTo -> new ReadOnlyRequest(Consistency.linearizable(), new MessageCommand.GetStatus(0, replyTo)));
     }
 
     /**
@@ -56,7 +75,71 @@ public final class DurableMessages {
         if (limit < 1 || limit > MAX_LIMIT) {
             throw new IllegalArgumentException("The limit must be from 1 to " + MAX_LIMIT + ", but is " + limit);
         }
-        return ask(group, replyTo -> new MessageCommand.GetStatus(limit, replyTo), timeout);
+        return statusOf(group, limit, timeout, replyTo -> new MessageCommand.GetStatus(limit, replyTo));
+    }
+
+    private CompletionStage<MessageStatus> statusOf(
+            String group, int limit, Duration timeout, Function<ActorRef<MessageStatus>, Object> request) {
+        return forParts(group, timeout, part -> ask(part, request, timeout), parts -> sum(parts, limit));
+    }
+
+    private static MessageStatus sum(Map<String, MessageStatus> parts, int limit) {
+        List<Problem> problems = new ArrayList<>();
+        Map<MessageStatus.Kind, Integer> counts = new EnumMap<>(MessageStatus.Kind.class);
+        parts.forEach((part, status) -> status.problems().forEach(problem -> {
+            if (counts.merge(problem.kind(), 1, Integer::sum) <= limit) {
+                problems.add(new Problem(
+                        InPart.keyOf(part, problem.id()),
+                        problem.kind(),
+                        problem.sender(),
+                        problem.receiver(),
+                        problem.messageClass(),
+                        problem.error()));
+            }
+        }));
+        Collection<MessageStatus> all = parts.values();
+        return new MessageStatus(
+                all.stream().mapToInt(MessageStatus::outboxCount).sum(),
+                all.stream().mapToInt(MessageStatus::inboxCount).sum(),
+                all.stream().mapToInt(MessageStatus::parkedCount).sum(),
+                all.stream().mapToInt(MessageStatus::gapCount).sum(),
+                all.stream()
+                        .map(MessageStatus::oldestAge)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Duration.ZERO),
+                all.stream().anyMatch(MessageStatus::hasEverSent),
+                problems);
+    }
+
+    /** Sends a request to a group or, if that is a shared log, to each of its parts. An actor may have such a name too. */
+    private <T> CompletionStage<T> forParts(
+            String group,
+            Duration timeout,
+            Function<String, CompletionStage<T>> request,
+            Function<Map<String, T>, T> combine) {
+        if (!group.startsWith(SharedLog.PREFIX)) {
+            return request.apply(group);
+        }
+        return search.parts(new GroupId(group), timeout).thenCompose(parts -> {
+            if (parts.isEmpty()) {
+                return request.apply(group);
+            }
+            Map<String, CompletableFuture<T>> replies = new TreeMap<>();
+            parts.stream()
+                    .filter(part ->
+                            part.state() == PartStatus.State.RUNNING || part.state() == PartStatus.State.STARTING)
+                    .forEach(part -> replies.put(
+                            part.group(), request.apply(part.group()).toCompletableFuture()));
+            return StageResults.all(List.copyOf(replies.values())).thenApply(done -> {
+                Map<String, T> results = new TreeMap<>();
+                replies.forEach((part, reply) -> results.put(part, reply.join()));
+                return combine.apply(results);
+            });
+        });
+    }
+
+    private CompletionStage<Optional<String>> operatorToken(String group, Duration timeout) {
+        return lookup.onGroupOf(new GroupId(group), holder -> search.operatorToken(holder, timeout));
     }
 
     /**
@@ -66,7 +149,7 @@ public final class DurableMessages {
      */
     @InternalApi
     public CompletionStage<Pair<byte[], String>> content(String group, String id, Duration timeout) {
-        return search.operatorToken(new GroupId(group), timeout)
+        return operatorToken(group, timeout)
                 .thenCompose(token -> this.<MessageCommand.Content>ask(
                         group,
                         replyTo -> new ReadOnlyRequest(
@@ -104,9 +187,21 @@ public final class DurableMessages {
     }
 
     private CompletionStage<Integer> resolve(String group, Optional<String> id, boolean discards, Duration timeout) {
-        CompletionStage<Optional<String>> login = discards
-                ? search.operatorToken(new GroupId(group), timeout)
-                : CompletableFuture.completedFuture(Optional.empty());
+        return forParts(
+                group,
+                timeout,
+                part -> {
+                    String prefix = part.equals(group) ? "" : InPart.keyOf(part, "");
+                    return id.orElse(prefix).startsWith(prefix)
+                            ? resolveIn(part, id.map(own -> own.substring(prefix.length())), discards, timeout)
+                            : CompletableFuture.completedFuture(0);
+                },
+                counts -> counts.values().stream().mapToInt(Integer::intValue).sum());
+    }
+
+    private CompletionStage<Integer> resolveIn(String group, Optional<String> id, boolean discards, Duration timeout) {
+        CompletionStage<Optional<String>> login =
+                discards ? operatorToken(group, timeout) : CompletableFuture.completedFuture(Optional.empty());
         return login.exceptionally(failure -> {
                     throw new ReplicationException.Rejected(OperatorRefusedException.reasonIn(failure)
                                     .orElse("The leader of " + group + " has not replied to the operator's login")

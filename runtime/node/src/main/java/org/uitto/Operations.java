@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -42,6 +43,7 @@ import org.uitto.internal.census.CensusTaker;
 import org.uitto.internal.hosting.BackupClusterClient;
 import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.NodeEnvironment;
+import org.uitto.internal.hosting.TypeLookup;
 import org.uitto.internal.registry.NodeRegistry;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.repair.NodeRetirement;
@@ -72,6 +74,9 @@ import org.uitto.tls.internal.operator.OperatorLogins;
  * The admin API of a cluster, usable from any actor system that can reach it; obtained from {@link Raft#operations()}.
  * The command-line tool is built on it. Nodes with {@code uitto.remoting.require-operator-certificate} refuse backups,
  * membership changes and recovery unless this system has an operator's TLS certificate. Thread-safe.
+ *
+ * <p>An entity type in a shared log has no Raft group of its own. A method that gets the name of its group, such as
+ * {@code entities-Order}, acts on the log.
  */
 public final class Operations {
     private final ActorSystem<?> system;
@@ -172,7 +177,11 @@ public final class Operations {
      * @return fails with a {@link java.util.concurrent.TimeoutException} if the group has no leader
      */
     public CompletionStage<ErasureStatus> erasureStatus(String name, Optional<String> entityId, Duration timeout) {
-        GroupId group = hosting.aliases().resolve(new GroupId(name));
+        return onGroupOf(name, group -> erasureStatus(name, group, entityId, timeout));
+    }
+
+    private CompletionStage<ErasureStatus> erasureStatus(
+            String name, GroupId group, Optional<String> entityId, Duration timeout) {
         Optional<String> key = group.value().equals(name) ? entityId : entityId.map(id -> InPart.keyOf(name, id));
         return nodes.possibleHolders(timeout).thenCompose(all -> {
             ErasureQuery query = new ErasureQuery(adminClient, search, group, key.orElse(""), all, timeout);
@@ -255,7 +264,7 @@ public final class Operations {
      * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<ReplicaStatus> status(String name, String contact, Duration timeout) {
-        return adminClient.status(new GroupId(name), contact, true, timeout);
+        return onGroupOf(name, group -> adminClient.status(group, contact, true, timeout));
     }
 
     /**
@@ -395,7 +404,8 @@ public final class Operations {
      *     {@link java.util.concurrent.TimeoutException} if the leader does not reply in time
      */
     public CompletionStage<TransferOutcome> transferLeadership(String name, Optional<NodeId> target, Duration timeout) {
-        return new LeadershipTransferOperation(adminClient, search, new GroupId(name), target, timeout).run();
+        return onGroupOf(
+                name, group -> new LeadershipTransferOperation(adminClient, search, group, target, timeout).run());
     }
 
     /**
@@ -405,10 +415,11 @@ public final class Operations {
      */
     @InternalApi
     public CompletionStage<Boolean> takeLeadershipIfAble(String name, Duration timeout) {
+        GroupId group = hosting.aliases().resolve(new GroupId(name));
         return statuses(timeout)
                 .thenCompose(own -> own.groups().stream()
                         .filter(replica ->
-                                replica.group().group().value().equals(name) && LeadershipEligibility.canLead(replica))
+                                replica.group().group().equals(group) && LeadershipEligibility.canLead(replica))
                         .findFirst()
                         .map(replica -> transferLeadership(
                                         name, Optional.of(replica.group().node()), timeout)
@@ -429,8 +440,10 @@ public final class Operations {
      * @throws IllegalArgumentException if an address in {@code change} is not of the form {@code host:port}
      */
     public CompletionStage<MembershipOutcome> changeMembers(String name, MembershipChange change, Duration timeout) {
-        return MembershipOperation.run(
-                system, adminClient, search, new GroupId(name), Optional.empty(), change, timeout);
+        return onGroupOf(
+                name,
+                group ->
+                        MembershipOperation.run(system, adminClient, search, group, Optional.empty(), change, timeout));
     }
 
     /** Changes the members only if the voters are still {@code voters}, for which the change was planned. */
@@ -450,7 +463,22 @@ public final class Operations {
      * @throws IllegalArgumentException if {@code contact} is not a valid address
      */
     public CompletionStage<SnapshotOutcome> takeSnapshot(String name, String contact, Duration timeout) {
-        return adminClient.ask(new GroupId(name), contact, SnapshotOutcome.class, TakeSnapshot::new, timeout);
+        return onGroupOf(
+                name, group -> adminClient.ask(group, contact, SnapshotOutcome.class, TakeSnapshot::new, timeout));
+    }
+
+    private <T> CompletionStage<T> onGroupOf(String name, Function<GroupId, CompletionStage<T>> operation) {
+        return hosting.lookup().onGroupOf(new GroupId(name), operation);
+    }
+
+    /**
+     * Returns the means to find the types of shared logs. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public TypeLookup types() {
+        return hosting.lookup();
     }
 
     /**

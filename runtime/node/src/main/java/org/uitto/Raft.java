@@ -87,7 +87,7 @@ public final class Raft implements Extension {
                 tap,
                 adminClient,
                 search,
-                new DurableMessages(system, this::proxy, search),
+                new DurableMessages(system, this::proxy, search, proxies.lookup()),
                 new BackupClusterClient(environment, hosting, adminClient, nodes, proxies::contactsOf, proxies::of));
         NodeMonitor.start(environment, hosting, nodes, operations.balancing());
     }

@@ -88,7 +88,10 @@ function selectDefaultGroup() {
     return;
   }
   missingSince ||= Date.now();
-  if (!group.name || Date.now() - missingSince > GROUP_MISSING_TIMEOUT_MILLIS) {
+  const log = all.find(summary => summary.types?.some(type => type.group === group.name));
+  if (log) {
+    selectGroup(log.name);
+  } else if (!group.name || Date.now() - missingSince > GROUP_MISSING_TIMEOUT_MILLIS) {
     selectGroup(all.reduce((best, summary) => (summary.commit > best.commit ? summary : best)).name);
   }
 }
@@ -268,16 +271,25 @@ function showPlacement({ state, reason, coordinator, nodes: known, decisions }) 
   $('decisions').replaceChildren(...decisions.map(({ at, text }) => element('li', {}, `${new Date(at).toLocaleString()}: ${text}`)).reverse());
 }
 
+/** Shows a type below its shared log, with the nodes that do not run it. */
+function typeRow(log, name) {
+  const notes = [...summaries].flatMap(([node, groups]) => (groups.find(summary => summary.name === log)?.types ?? [])
+    .filter(type => type.group === name && type.state !== 'running')
+    .map(type => `${node}: ${type.problem ?? type.state}`));
+  return element('tr', {}, element('td', { class: 'part' }, name), element('td', { colspan: 4, class: 'part-notes' }, notes.join(' ')));
+}
+
 function showGroups() {
   const focused = document.activeElement?.dataset?.group;
   const head = element('thead', {}, element('tr', {},
     ...['Group', 'Leader', 'Members', 'Term', 'Committed'].map((title, i) => element('th', { scope: 'col', class: i > 2 ? 'number' : '' }, title))));
-  const rows = allGroups().map(summary => {
+  const rows = allGroups().flatMap(summary => {
     const button = element('button', { class: 'as-link', type: 'button', 'data-group': summary.name }, summary.name);
     button.addEventListener('click', () => { selectGroup(summary.name); scrollTo({ top: 0 }); });
-    return element('tr', { 'aria-current': String(summary.name === group.name) },
+    return [element('tr', { 'aria-current': String(summary.name === group.name) },
       element('td', {}, button), element('td', {}, summary.leader ?? 'none'), element('td', {}, summary.members ?? '–'),
-      element('td', { class: 'number' }, number(summary.term)), element('td', { class: 'number' }, number(summary.commit)));
+      element('td', { class: 'number' }, number(summary.term)), element('td', { class: 'number' }, number(summary.commit))),
+    ...(summary.types ?? []).map(type => typeRow(summary.name, type.group))];
   });
   $('groups').replaceChildren(head, element('tbody', {}, ...rows));
   if (focused) $('groups').querySelector(`[data-group="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.LoopbackCluster;
+import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.records.RecordBehavior;
@@ -38,9 +41,12 @@ import org.uitto.events.EventsGoneException;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.GroupId;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.KeepEvents;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.SnapshotOutcome;
@@ -320,5 +326,68 @@ class SharedLogTest {
                 List.of(new Purse.Changed(2), new EntityEvent.Deleted("anna")),
                 eventsOf(system, KEPT, EventOffset.NONE));
         assertEquals(3, look(system, Purse.KEY, "anna"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aNewClientOperatesOnATypeByTheNameOfItsGroup() {
+        create(LINE, NODES);
+        NODES.forEach(node -> start(node, ""));
+        put(cluster.system("a"), KEPT, "anna", 7);
+        String part = KEPT.group();
+        AtomicInteger count = new AtomicInteger();
+        Supplier<ActorSystem<Void>> client = () -> cluster.startClient("client" + count.incrementAndGet());
+        Supplier<Operations> fresh = () -> Raft.get(client.get()).operations();
+
+        assertEquals(
+                LOG,
+                joined(fresh.get().status(part, cluster.contact("a"), TIMEOUT))
+                        .group()
+                        .group());
+        assertEquals(
+                Optional.of(new NodeId("b")),
+                joined(fresh.get().transferLeadership(part, Optional.of(new NodeId("b")), TIMEOUT))
+                        .leader());
+        assertEquals(
+                SnapshotOutcome.Result.TAKEN,
+                joined(fresh.get().takeSnapshot(part, cluster.contact("b"), TIMEOUT))
+                        .result());
+        assertFalse(joined(fresh.get().erasureStatus(part, Optional.of("anna"), TIMEOUT))
+                .isErased());
+        assertEquals(MessageStatus.NONE, joined(fresh.get().messages().status(LOG.value(), TIMEOUT)));
+        ActorSystem<Void> reader = client.get();
+        assertEquals(
+                1,
+                joined(Events.of(reader)
+                                .currentEvents(Object.class, part, EventOffset.NONE)
+                                .filter(envelope -> envelope.event() instanceof EntityEvent.Happened)
+                                .runWith(Sink.seq(), reader))
+                        .size());
+        assertEquals(
+                MembershipOutcome.Result.DONE,
+                joined(fresh.get().changeMembers(part, MembershipChange.NONE.removing(new NodeId("c")), TIMEOUT))
+                        .result());
+    }
+
+    @Test
+    @Tag("thorough")
+    void theCallerLearnsWhyANewTypeWaits() {
+        create(LINE + "uitto.proxy.give-up-after = 4 s", List.of("a", "b"));
+        ActorSystem<Void> node = start("a", "");
+        ActorSystem<Void> lacking = startWithoutMembers("b", "");
+        String reason = "entities-Member is not added to shared-main yet, so its commands wait: the node at "
+                + cluster.contact("b") + " has not initialized it";
+
+        for (ActorSystem<Void> caller : List.of(node, cluster.startClient("client"))) {
+            Waiting.await().untilAsserted(() -> {
+                Throwable failure =
+                        failureOf(() -> joined(members(caller).create("1", new Member("anna@example.org", "Oulu"))));
+                assertTrue(failure.toString().contains(reason), failure::toString);
+            });
+        }
+
+        initMembers(lacking);
+        Waiting.await()
+                .until(() -> Raft.get(node).operations().types().waitingHere().isEmpty());
     }
 }

@@ -49,7 +49,7 @@ class RequestAuthorizationTest {
         BackupStatusMessage.GetReport
         EntityCommand.Count EntityCommand.Delete EntityCommand.Erase EntityCommand.ForgetImport EntityCommand.GetGroups
         EntityCommand.Import EntityCommand.ListIds
-        GetClusterName GroupDirectory.ListGroups ListStoredGroups
+        GetClusterName GroupDirectory.ListGroups ListStoredGroups TypePlaces.Get
         LeaseCommand.Acquire LeaseCommand.Fence LeaseCommand.GetOwners LeaseCommand.Release LeaseCommand.Renew
         LeaseCommand.RenewShare
         MessageCommand.CopiesErased MessageCommand.Deliver MessageCommand.EraseCopies MessageCommand.GetPeers

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.ReplicaStatus;
 
 /** The meters of a node's failed entities: their count, and a bounded number of series that name them. For one thread. */
 final class FailedEntityMeters {
@@ -12,8 +13,10 @@ final class FailedEntityMeters {
 
     private record Labels(String group, String entity, String event) {}
 
+    private record OfReplica(int count, Map<String, List<FailedEntities.Failure>> named) {}
+
     private final Meters node;
-    private final Map<String, FailedEntities> byGroup = new TreeMap<>();
+    private final Map<String, OfReplica> byGroup = new TreeMap<>();
     private final Map<Labels, Meters> series = new HashMap<>();
     private volatile int count;
 
@@ -31,9 +34,20 @@ final class FailedEntityMeters {
                 () -> count);
     }
 
-    void changed(String group, FailedEntities failed) {
-        FailedEntities before = failed.count() == 0 ? byGroup.remove(group) : byGroup.put(group, failed);
-        if (!failed.equals(before == null ? FailedEntities.NONE : before)) {
+    void changed(ReplicaStatus status) {
+        String group = status.group().group().value();
+        if (status.failedEntities().count() == 0) {
+            clear(group);
+            return;
+        }
+        OfReplica failed = new OfReplica(status.failedEntities().count(), status.failuresByGroup());
+        if (!failed.equals(byGroup.put(group, failed))) {
+            update();
+        }
+    }
+
+    void clear(String group) {
+        if (byGroup.remove(group) != null) {
             update();
         }
     }
@@ -44,9 +58,10 @@ final class FailedEntityMeters {
     }
 
     private void update() {
-        count = byGroup.values().stream().mapToInt(FailedEntities::count).sum();
-        List<Labels> wanted = byGroup.entrySet().stream()
-                .flatMap(group -> group.getValue().named().stream()
+        count = byGroup.values().stream().mapToInt(OfReplica::count).sum();
+        List<Labels> wanted = byGroup.values().stream()
+                .flatMap(replica -> replica.named().entrySet().stream())
+                .flatMap(group -> group.getValue().stream()
                         .map(failure -> new Labels(group.getKey(), failure.entityId(), failure.event())))
                 .limit(MAX_SERIES)
                 .toList();

@@ -4,9 +4,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.uitto.log.GroupId;
-import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaStatus;
 
 /**
@@ -23,6 +23,7 @@ final class GroupMeterRegistry {
     private final RoleGauges roles;
     private final FailedEntityMeters failedEntities;
     private final ViewMeters views;
+    private final TypeMeters types;
     private final TreeMap<String, ReplicaStatus> all = new TreeMap<>();
 
     /** The groups that have their own meters: a prefix of {@link #all}. */
@@ -47,6 +48,7 @@ final class GroupMeterRegistry {
         this.roles = roles;
         this.failedEntities = new FailedEntityMeters(node);
         this.views = new ViewMeters(node);
+        this.types = new TypeMeters(node);
         if (!isClient) {
             roles.register(node);
             failedEntities.register();
@@ -57,7 +59,7 @@ final class GroupMeterRegistry {
         GroupId group = status.group().group();
         String name = group.value();
         roles.changed(status.group());
-        failedEntities.changed(name, status.failedEntities());
+        failedEntities.changed(status);
         views.changed(name, status.views());
         if (all.put(name, status) == null) {
             observer.of(group).initializeRole(status.group().role());
@@ -100,9 +102,14 @@ final class GroupMeterRegistry {
         roles.unresponsive(groups);
     }
 
+    /** Updates the series of the types in shared logs, and of those that wait to be added. */
+    void updateTypes(Set<GroupId> waiting) {
+        types.update(all.values(), waiting);
+    }
+
     void groupStopped(GroupId group) {
         roles.groupStopped(group);
-        failedEntities.changed(group.value(), FailedEntities.NONE);
+        failedEntities.clear(group.value());
         views.changed(group.value(), List.of());
         all.remove(group.value());
         removeMeters(group.value());
@@ -148,6 +155,7 @@ final class GroupMeterRegistry {
         roles.remove();
         failedEntities.remove();
         views.remove();
+        types.remove();
         node.remove();
     }
 }

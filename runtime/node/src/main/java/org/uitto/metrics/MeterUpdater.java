@@ -57,6 +57,7 @@ final class MeterUpdater {
                     })
                     .onMessageEquals(Poll.INSTANCE, () -> {
                         groups.overloaded(operations.overloads());
+                        groups.updateTypes(operations.types().waitingHere().keySet());
                         node.ifPresent(meters -> meters.poll(
                                 groups.isSettled(), unresponsive -> self.tell(new Unresponsive(unresponsive))));
                         return Behaviors.same();

@@ -1,7 +1,10 @@
 package org.uitto.replicated;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.role.GroupStatus;
@@ -148,6 +151,19 @@ public record ReplicaStatus(
     public ReplicaStatus(
             GroupStatus group, long appliedIndex, boolean snapshotUnderWay, int sessionCount, String stateDigest) {
         this(group, appliedIndex, snapshotUnderWay, sessionCount, stateDigest, FailedEntities.NONE);
+    }
+
+    /** Returns the named failed entities by the group of their type, with their own ids. Those of a shared log otherwise start with that group. */
+    public SortedMap<String, List<FailedEntities.Failure>> failuresByGroup() {
+        SortedMap<String, List<FailedEntities.Failure>> byGroup = new TreeMap<>();
+        for (FailedEntities.Failure failure : failedEntities.named()) {
+            String[] key = parts.isEmpty()
+                    ? new String[] {group.group().value(), failure.entityId()}
+                    : failure.entityId().split("\\|", 2);
+            byGroup.computeIfAbsent(key[0], first -> new ArrayList<>())
+                    .add(new FailedEntities.Failure(key[key.length - 1], failure.event(), failure.error()));
+        }
+        return byGroup;
     }
 
     /** Returns a copy with all durations set to 0; see {@link GroupStatus#withoutTimes()}. */

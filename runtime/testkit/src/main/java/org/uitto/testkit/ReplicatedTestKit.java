@@ -44,6 +44,8 @@ import org.uitto.testkit.KitSettings.HandlerChecks;
 public final class ReplicatedTestKit<Command, Event, State> {
     private static final List<String> SERIALIZATION = List.of(
             "uitto.kryo",
+            "uitto.entities.shared-log",
+            "uitto.entities.shared-log-by-type",
             "pekko.cluster.sharding",
             "pekko.persistence.typed.stash-capacity",
             "pekko.actor.serializers",

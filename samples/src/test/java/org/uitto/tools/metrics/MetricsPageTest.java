@@ -173,6 +173,9 @@ class MetricsPageTest {
         assertEquals(Set.of("cluster", "node"), documented.remove(CERTIFICATE));
         assertEquals(Set.of("cluster", "node", "service"), documented.remove(SERVICE_CERTIFICATE));
         assertEquals(Set.of("cluster", "node", "group", "entity", "event"), documented.remove(FAILED_ENTITY));
+        // Present only with a shared log; SharedLogCommandsTest checks it.
+        assertEquals(
+                Set.of("cluster", "node", "entity_type", "group", "state"), documented.remove("uitto_shared_type"));
         // Present only with views; ViewMetersTest checks them.
         for (String name : List.of("uitto_view_built_ratio", "uitto_view_problems")) {
             assertEquals(Set.of("cluster", "node", "entity_type", "view", "version"), documented.remove(name));

@@ -224,6 +224,27 @@ tests:
           - exp_labels: { severity: warning, cluster: one, node: a, entity_type: Order, view: open, version: "1" }
             exp_annotations: { summary: View open of Order has a problem on node a. Run status for the reason. }
 
+  - name: Types of a shared log do not run
+    interval: 15s
+    input_series:
+      - { series: 'uitto_shared_type{cluster="one",node="a",entity_type="Cart",group="shared-main",state="running"}', values: '1x80' }
+      - { series: 'uitto_shared_type{cluster="one",node="a",entity_type="Order",group="shared-main",state="failed"}', values: '1x80' }
+      - { series: 'uitto_shared_type{cluster="one",node="a",entity_type="Stock",group="shared-main",state="suspended"}', values: '1x80' }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: UittoTypeFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one, node: a, entity_type: Order, group: shared-main, state: failed }
+            exp_annotations: { summary: "Node a cannot load entity type Order, whose data is kept. Run status for the reason." }
+      - eval_time: 10m
+        alertname: UittoTypeNotRunning
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: UittoTypeNotRunning
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one, node: a, entity_type: Stock, group: shared-main, state: suspended }
+            exp_annotations: { summary: Entity type Stock is suspended on node a. Run status for the reason. }
+
   - name: An entity has failed
     interval: 15s
     input_series:

@@ -79,7 +79,8 @@ public final class BalanceCommand extends ClusterCommand {
                             AllGroupsArgument.NAME, ClusterView.query(raft, cluster.timeout()))) {
                 groups = null;
             }
-            BalanceGoal goal = goal();
+            BalanceGoal requested = goal();
+            BalanceGoal goal = groups == null ? requested : requested.of(raftGroups(raft, groups));
             Balancing balancing = raft.operations().balancing();
             BalancePlan plan = plan(balancing, goal);
             if (plan.obstacle().isPresent()) {
@@ -113,9 +114,7 @@ public final class BalanceCommand extends ClusterCommand {
             for (NodeId node : leaving == null ? List.<NodeId>of() : leaving) {
                 goal = goal.without(node);
             }
-            return groups == null
-                    ? goal
-                    : goal.of(groups.stream().map(GroupId::value).collect(Collectors.toSet()));
+            return goal;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
@@ -201,5 +200,11 @@ public final class BalanceCommand extends ClusterCommand {
                 .put("leaving", move == null ? null : move.leaving())
                 .put("leader", move == null ? null : move.leader())
                 .put("reason", reason));
+    }
+
+    /** Replaces each type of a shared log by that log. */
+    private Set<String> raftGroups(Raft raft, List<GroupId> named) {
+        ClusterView view = ClusterView.query(raft, cluster.timeout());
+        return named.stream().map(group -> view.groupOf(group).value()).collect(Collectors.toSet());
     }
 }

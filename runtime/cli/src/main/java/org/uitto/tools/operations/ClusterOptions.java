@@ -81,6 +81,10 @@ final class ClusterOptions {
     /** Explains why a type cannot be read: the cluster lacks it, or one of its groups has an earlier protocol version. */
     static Optional<String> refusal(ClusterView view, EntityTypeKey<?> key, int version) {
         GroupId first = new GroupId(key.group());
+        if (view.sharedTypes().isUnserved(first)) {
+            return Optional.of("No responding node runs entity type " + key.name() + ", whose data in "
+                    + view.groupOf(first) + " is kept. See \"status\".");
+        }
         return view.notFoundMessage(first)
                 .or(() -> view.groups().stream()
                         .filter(group -> SliceOwners.firstGroupOf(group).equals(first))

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -18,6 +19,8 @@ import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.census.Census;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.NodeCensus;
+import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
 
 /**
  * Queries the status of a cluster's nodes in parallel: the configured ones, and the other members that these report. If
@@ -26,6 +29,9 @@ import org.uitto.internal.census.NodeCensus;
 final class ClusterStatusQuery {
     private final List<String> contacts;
     private final BiFunction<String, Duration, CompletionStage<NodeCensus>> nodes;
+
+    private BiFunction<List<String>, Duration, CompletionStage<SortedMap<GroupId, String>>> waitingTypes =
+            (addresses, timeout) -> CompletableFuture.completedFuture(new TreeMap<>());
 
     private Set<String> members = Set.of();
 
@@ -48,9 +54,11 @@ final class ClusterStatusQuery {
     }
 
     static ClusterStatusQuery of(Raft raft, CensusScope scope) {
-        return new ClusterStatusQuery(
+        ClusterStatusQuery query = new ClusterStatusQuery(
                 raft.operations().contacts(),
                 (contact, timeout) -> raft.operations().census().node(contact, scope, timeout));
+        query.waitingTypes = raft.operations().types()::waitingAt;
+        return query;
     }
 
     /**
@@ -68,11 +76,26 @@ final class ClusterStatusQuery {
                 .toCompletableFuture()
                 .join();
         nanos.keySet().removeAll(latest.unresponsive());
-        ClusterView view = view(latest).withStaleContacts();
+        ClusterView view = view(latest).withStaleContacts().withWaitingTypes(waitingTypes(timeouts));
         if (!view.groups().isEmpty()) {
             members = contactsOfMembers(view);
         }
         return new TimestampedClusterView(view, nanos);
+    }
+
+    /** A node may support version 7 without using it, and then its new types wait for "upgrade". */
+    private SortedMap<GroupId, String> waitingTypes(Function<String, Duration> timeouts) {
+        List<String> able = latest.responsive().stream()
+                .filter(node -> node.version() >= ProtocolVersion.SEVENTH
+                        || node.replicas().stream().anyMatch(replica -> replica.version() >= ProtocolVersion.SEVENTH))
+                .map(NodeCensus::address)
+                .toList();
+        return able.isEmpty()
+                ? new TreeMap<>()
+                : waitingTypes
+                        .apply(able, timeouts.apply(able.get(0)))
+                        .toCompletableFuture()
+                        .join();
     }
 
     private static Set<String> contactsOfMembers(ClusterView view) {

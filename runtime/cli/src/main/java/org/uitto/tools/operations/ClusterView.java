@@ -23,6 +23,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.role.GroupStatus;
@@ -38,12 +39,14 @@ import org.uitto.tools.operations.Finding.Kind;
  * @param unresponsive the addresses of the nodes that did not reply
  * @param staleContacts the configured addresses that did not reply and at which no group has a member
  * @param byGroup the replicas that replied, in node order
+ * @param waitingTypes why new entity types are not added to their shared logs yet, by the names of their groups
  */
 record ClusterView(
         SortedMap<String, NodeStatus> replies,
         SortedSet<String> unresponsive,
         SortedSet<String> staleContacts,
-        SortedMap<GroupId, List<Replica>> byGroup) {
+        SortedMap<GroupId, List<Replica>> byGroup,
+        SortedMap<GroupId, String> waitingTypes) {
     private static final int MAX_NAMED = 20;
 
     /** The time without a reply after which a leader counts as having lost contact with a node. */
@@ -66,7 +69,32 @@ record ClusterView(
 
     ClusterView(
             SortedMap<String, NodeStatus> replies, SortedSet<String> unresponsive, SortedSet<String> staleContacts) {
-        this(replies, unresponsive, staleContacts, byGroup(replies));
+        this(replies, unresponsive, staleContacts, byGroup(replies), new TreeMap<>());
+    }
+
+    ClusterView withWaitingTypes(SortedMap<GroupId, String> waiting) {
+        return new ClusterView(replies, unresponsive, staleContacts, byGroup, waiting);
+    }
+
+    /** Returns the entity types in shared logs. */
+    SharedTypes sharedTypes() {
+        return SharedTypes.of(replicas());
+    }
+
+    /** Returns the Raft group that has the data of {@code name}: its shared log, or else itself. */
+    GroupId groupOf(GroupId name) {
+        return sharedTypes().logOf(name).orElse(name);
+    }
+
+    /** Returns the groups, with the groups of their types in place of shared logs. */
+    SortedSet<GroupId> groupsAndParts() {
+        TreeSet<GroupId> all = new TreeSet<>(groups());
+        sharedTypes().all().forEach(type -> all.add(type.group()));
+        replicas().stream()
+                .filter(replica -> !replica.status().parts().isEmpty())
+                .map(Replica::group)
+                .forEach(all::remove);
+        return all;
     }
 
     private static SortedMap<GroupId, List<Replica>> byGroup(Map<String, NodeStatus> replies) {
@@ -272,8 +300,10 @@ record ClusterView(
 
     /** Explains to the operator why {@code group} was not found; empty if any node has a replica of it. */
     Optional<String> notFoundMessage(GroupId group) {
-        if (groups().contains(group)) {
+        if (groups().contains(groupOf(group))) {
             return Optional.empty();
+        } else if (waitingTypes.containsKey(group)) {
+            return Optional.of(waitingTypes.get(group));
         } else if (byGroup.containsKey(group)) {
             return awaitingMessage(group);
         } else if (replies.isEmpty()) {
@@ -281,7 +311,10 @@ record ClusterView(
                     "No replica of " + group + " responds, and neither does any node: " + unresponsive
                             + ". Are they up, and are these their addresses? Is uitto.system-name the name of their actor system?");
         }
-        List<String> known = groups().stream().map(GroupId::value).toList();
+        List<String> known = Stream.concat(groups().stream(), groupsAndParts().stream())
+                .map(GroupId::value)
+                .distinct()
+                .toList();
         String missed = unresponsive.isEmpty() ? "" : " " + unresponsive + " do not respond, and may have it.";
         String suggestion = NameSuggester.didYouMean(group.value(), known);
         String others = !suggestion.isEmpty() || known.size() > MAX_NAMED ? "" : " The groups are " + known + ".";
@@ -308,6 +341,7 @@ record ClusterView(
         replicas()
                 .forEach(replica ->
                         problemOf(replica).map(Kind.UNHEALTHY_REPLICA::of).ifPresent(problems::add));
+        problems.addAll(Kind.FAILED_TYPE.ofAll(sharedTypes().problems(PartStatus.State.FAILED)));
         replicas().forEach(replica -> problems.addAll(Kind.FAILED_ENTITY.ofAll(failedEntities(replica))));
         replicas()
                 .forEach(replica -> replica.status().views().stream()
@@ -336,7 +370,10 @@ record ClusterView(
     private static List<String> failedEntities(Replica replica) {
         FailedEntities failed = replica.status().failedEntities();
         List<String> lines = new ArrayList<>();
-        failed.named().forEach(failure -> lines.add(describe(replica, true, failure.text())));
+        replica.status()
+                .failuresByGroup()
+                .forEach((group, failures) -> failures.forEach(
+                        failure -> lines.add("Node " + replica.node() + " in group " + group + ": " + failure.text())));
         if (failed.count() > 0) {
             lines.add(describe(
                     replica,
@@ -363,6 +400,17 @@ record ClusterView(
 
     /** Returns notes and cleanup suggestions, which do not make the cluster unhealthy. */
     List<String> advice() {
+        return Stream.concat(unservedTypes().stream(), groupAdvice().stream()).toList();
+    }
+
+    /** Describes the types that wait to be added to a log, or that a node lacks. Both are normal during a rolling update. */
+    List<String> unservedTypes() {
+        return Stream.concat(
+                        waitingTypes.values().stream(), sharedTypes().problems(PartStatus.State.SUSPENDED).stream())
+                .toList();
+    }
+
+    List<String> groupAdvice() {
         return Stream.concat(
                         byGroup.keySet().stream().flatMap(group -> awaitingMessage(group).stream()),
                         staleContacts.stream()

@@ -162,8 +162,9 @@ final class ConsoleMonitor {
     }
 
     private static Set<GroupId> ledGroups(ClusterView view) {
-        return view.groups().stream()
-                .filter(group -> view.leader(group).isPresent())
+        SharedTypes types = view.sharedTypes();
+        return view.groupsAndParts().stream()
+                .filter(group -> view.leader(types.logOf(group).orElse(group)).isPresent())
                 .collect(Collectors.toSet());
     }
 
@@ -196,10 +197,14 @@ final class ConsoleMonitor {
         List<JsonLine> groups = new ArrayList<>();
         List<Finding> findings = new ArrayList<>();
         Map<String, CompletableFuture<MessageStatus>> replies = new TreeMap<>();
-        for (GroupId group : view.groups()) {
-            if (view.leader(group).isEmpty()) {
+        SharedTypes types = view.sharedTypes();
+        for (GroupId group : view.groupsAndParts()) {
+            GroupId holder = types.logOf(group).orElse(group);
+            if (view.leader(holder).isEmpty()) {
                 groups.add(new JsonLine().put("group", group).put("error", "It has no leader."));
-            } else if (UpgradePlan.agreedVersion(view, group) >= ProtocolVersion.FOURTH) {
+            } else if (types.isUnserved(group)) {
+                groups.add(new JsonLine().put("group", group).put("error", "No responding node runs this type."));
+            } else if (UpgradePlan.agreedVersion(view, holder) >= ProtocolVersion.FOURTH) {
                 replies.put(group.value(), backlogOf(group.value()));
             }
         }

@@ -32,6 +32,7 @@ record ConsoleOverview(ClusterView view) {
         Map<Kind, List<Finding>> byKind = Stream.concat(findings.stream(), releaseFindings().stream())
                 .distinct()
                 .collect(groupingBy(Finding::kind, TreeMap::new, toList()));
+        SharedTypes types = view.sharedTypes();
         return new JsonLine()
                 .put(
                         "findings",
@@ -39,7 +40,7 @@ record ConsoleOverview(ClusterView view) {
                                 .map(ConsoleOverview::findingsOfKind)
                                 .toList())
                 .put("nodes", nodes())
-                .put("groups", groups.stream().map(this::group).toList())
+                .put("groups", groups.stream().map(rates -> group(rates, types)).toList())
                 .put("views", views())
                 .put(
                         "unique",
@@ -109,7 +110,8 @@ record ConsoleOverview(ClusterView view) {
                                     : node + " is building view " + status.name() + " of " + status.entityType()
                                             + ".")));
         }
-        findings.addAll(Kind.ADVICE.ofAll(view.advice()));
+        findings.addAll(Kind.UNSERVED_TYPE.ofAll(view.unservedTypes()));
+        findings.addAll(Kind.ADVICE.ofAll(view.groupAdvice()));
         findings.addAll(Kind.ADVICE.ofAll(StatusTable.oldVersions(view)));
         return findings;
     }
@@ -160,10 +162,18 @@ record ConsoleOverview(ClusterView view) {
                                 .max(Comparator.naturalOrder()));
     }
 
-    private JsonLine group(GroupRates rates) {
+    private JsonLine group(GroupRates rates, SharedTypes types) {
         return new JsonLine()
                 .put("name", rates.group())
                 .put("type", SliceOwners.typeOf(rates.group().value()))
+                .put(
+                        "types",
+                        types.in(rates.group()).stream()
+                                .map(type -> new JsonLine()
+                                        .put("name", type.name())
+                                        .put("is_served", type.isServed())
+                                        .put("notes", type.notes()))
+                                .toList())
                 .put("leader", rates.leader().map(Replica::node))
                 .put("voters", view.members(rates.group()).map(known -> known.voters()))
                 .put("has_majority", hasMajority(rates.group()))
@@ -194,16 +204,13 @@ record ConsoleOverview(ClusterView view) {
         Map<String, JsonLine> failed = new LinkedHashMap<>();
         for (Replica replica : view.replicas()) {
             replica.status()
-                    .failedEntities()
-                    .named()
-                    .forEach(failure -> failed.putIfAbsent(
-                            replica.group() + "/" + failure.entityId(),
+                    .failuresByGroup()
+                    .forEach((group, failures) -> failures.forEach(failure -> failed.putIfAbsent(
+                            group + "/" + failure.entityId(),
                             new JsonLine()
-                                    .put(
-                                            "type",
-                                            SliceOwners.typeOf(replica.group().value()))
+                                    .put("type", SliceOwners.typeOf(group))
                                     .put("id", failure.entityId())
-                                    .put("error", failure.error())));
+                                    .put("error", failure.error()))));
         }
         return failed.values().stream().limit(MAX_DETAILS).toList();
     }

@@ -32,7 +32,7 @@ record EntityGroupTable(ClusterSharding sharding, EntityTypeKey<?> key, GroupLay
         for (int i = 0; i < groups.size(); i++) {
             EntityGroup group = groups.get(i);
             Optional<Integer> count = counts.get(i).join();
-            List<String> voters = view.members(new GroupId(group.name())).stream()
+            List<String> voters = view.members(view.groupOf(new GroupId(group.name()))).stream()
                     .flatMap(members -> members.voters().stream())
                     .map(NodeId::value)
                     .toList();

@@ -40,6 +40,11 @@ record Finding(Kind kind, String text) {
                 "Their entities may be unavailable. See docs/operate/runbook.md.",
                 "status"),
         MEMORY_LIMIT(Severity.PROBLEM, "Memory limit reached", "Give the nodes more heap, or delete data.", ""),
+        FAILED_TYPE(
+                Severity.PROBLEM,
+                "Entity types that cannot be loaded",
+                "Their data is kept, and the other types of the log keep working. See UittoTypeFailed in docs/operate/runbook.md.",
+                "status"),
         FAILED_ENTITY(
                 Severity.PROBLEM,
                 "Failed entities",
@@ -61,6 +66,11 @@ record Finding(Kind kind, String text) {
                 "A release is incompatible with stored data",
                 "Finish the rollout or roll it back; see docs/operate/releases.md.",
                 ""),
+        UNSERVED_TYPE(
+                Severity.WARNING,
+                "Entity types that do not run on every node",
+                "This is normal during a rolling update. Otherwise see UittoTypeNotRunning in docs/operate/runbook.md.",
+                "status"),
         DELAYED_MESSAGE(Severity.WARNING, "Delayed messages", "They are retried automatically.", ""),
         BACKUP(
                 Severity.WARNING,

@@ -25,6 +25,7 @@ public final class GroupsCommand extends ClusterCommand {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "LEADER", "REPLICAS"));
         PrintWriter out = out();
+        SharedTypes types = view.sharedTypes();
         for (GroupId group : view.groups()) {
             List<String> nodes = view.replicas().stream()
                     .filter(replica -> replica.group().equals(group) && !view.isNonMember(replica))
@@ -33,12 +34,18 @@ public final class GroupsCommand extends ClusterCommand {
             Optional<String> leader =
                     view.leader(group).map(replica -> replica.node().value());
             rows.add(List.of(group.value(), leader.orElse("-"), String.join(" ", nodes)));
+            types.in(group).forEach(type -> rows.add(StatusTable.rowOf(type, 3, 2)));
             format.printJson(
                     out,
                     () -> new JsonLine()
                             .put("group", group)
                             .put("leader", leader)
-                            .put("replicas", nodes));
+                            .put("replicas", nodes)
+                            .put(
+                                    "types",
+                                    types.in(group).stream()
+                                            .map(SharedTypes.SharedType::name)
+                                            .toList()));
         }
         (byNodes ? PlacementTable.of(view) : StatusTable.aligned(rows)).forEach(row -> format.printText(out, row));
         if (byNodes) {

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.Member;
@@ -93,8 +94,9 @@ public final class MembersCommand {
                     @Nullable
                     GroupId group) {
         ClusterView view = cluster.withClient(raft -> ClusterView.query(raft, cluster.timeout()));
-        Collection<GroupId> groups =
-                group == null || AllGroupsArgument.areMeantBy(group, view) ? view.groups() : List.of(group);
+        Collection<GroupId> groups = group == null || AllGroupsArgument.areMeantBy(group, view)
+                ? view.groups()
+                : List.of(view.groupOf(group));
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "NODE", "PART", "CONTACT", "NOTES"));
         PrintWriter out = spec.commandLine().getOut();
@@ -243,12 +245,14 @@ public final class MembersCommand {
             List<NodeId> members,
             Function<Predicate<NodeId>, MembershipChange> changes) {
         Duration wait = cluster.seconds("--wait", options.waitSeconds);
-        GroupId group = options.group;
         MembershipChange change = changes.apply(node -> true);
         return cluster.withClient(raft -> {
             CompletableFuture<ClusterView> all = CompletableFuture.supplyAsync(
                     () -> ClusterView.query(raft, cluster.timeout()),
                     task -> DaemonThreads.start("uitto-cluster-view", task));
+            GroupId group = SliceOwners.typeOf(options.group.value()).isPresent()
+                    ? all.join().groupOf(options.group)
+                    : options.group;
             if (group.equals(AllGroupsArgument.NAME) && AllGroupsArgument.areMeantBy(group, all.join())) {
                 return runForAll(raft, options, wait, all.join(), members, changes);
             } else if (!change.removed().isEmpty()) {

@@ -34,7 +34,11 @@ public final class MessagesCommand extends ClusterCommand {
             description = "list (the default), retry or discard.")
     private String action = "list";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "GROUP", description = "The group. Default for list: all.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "GROUP",
+            description = "The group. A shared log stands for all its types. Default for list: all.")
     private @Nullable String group;
 
     @Parameters(
@@ -85,8 +89,17 @@ public final class MessagesCommand extends ClusterCommand {
         DurableMessages messages = raft.operations().messages();
         Duration timeout = cluster.timeout().multipliedBy(3); // It finds the leader and opens a session first.
         return action.equals("list")
-                ? list(messages, named.isPresent() ? List.of(named.get()) : view.groups(), timeout)
+                ? list(messages, groupsToList(view, named), timeout)
                 : resolve(messages, named.orElseThrow().value(), timeout);
+    }
+
+    /** Lists each type of a shared log by itself. One that no node runs is left out, unless it is named. */
+    private static List<GroupId> groupsToList(ClusterView view, Optional<GroupId> named) {
+        SharedTypes types = view.sharedTypes();
+        return view.groupsAndParts().stream()
+                .filter(each -> named.equals(Optional.of(each))
+                        || (!types.isUnserved(each) && (named.isEmpty() || named.equals(types.logOf(each)))))
+                .toList();
     }
 
     private int list(DurableMessages messages, Collection<GroupId> groups, Duration timeout) {

@@ -37,7 +37,7 @@ public final class SnapshotCommand extends ClusterCommand {
         return cluster.withClient(raft -> {
             ClusterView all = ClusterView.query(raft, cluster.timeout());
             if (!AllGroupsArgument.areMeantBy(named, all)) {
-                return snapshotGroup(raft, all, named, "");
+                return snapshotGroup(raft, all, all.groupOf(named), "");
             }
             return AllGroupsArgument.forEach(
                     all,

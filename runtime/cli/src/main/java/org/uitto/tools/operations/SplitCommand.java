@@ -15,6 +15,7 @@ import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.split.SplitRequest;
 import org.uitto.events.CompactOffsets;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
@@ -89,6 +90,11 @@ public final class SplitCommand extends ClusterCommand {
         ClusterView view = ClusterView.query(Raft.get(system), cluster.timeout());
         EntityTypeKey<?> key = typeIn(view);
         boolean isType = key.name().equals(named.value());
+        Optional<GroupId> log = view.sharedTypes().logOf(new GroupId(key.group()));
+        if (log.isPresent() && (!isType || count != null || slice != null || yes)) {
+            throw new IllegalArgumentException(
+                    SplitRequest.refusalOfShared(key.name(), log.get().value()));
+        }
         GroupLayout layout = EntitySplitting.of(system)
                 .layout(key, cluster.timeout().multipliedBy(2))
                 .toCompletableFuture()
@@ -125,8 +131,13 @@ public final class SplitCommand extends ClusterCommand {
     /** Returns the entity type that is named, or that the named group belongs to. */
     private EntityTypeKey<?> typeIn(ClusterView view) {
         Optional<String> ofGroup = SliceOwners.typeOf(named.value());
-        String type = view.groups().contains(named) ? ofGroup.orElse(named.value()) : named.value();
-        if (view.groups().stream().anyMatch(known -> known.value().equals(SliceOwners.firstGroupOf(type)))) {
+        if (!view.sharedTypes().in(named).isEmpty()) {
+            throw new IllegalArgumentException(
+                    named
+                            + " is a shared log, which cannot be split. Move a type to its own group, with \"uitto move TYPE --to own\".");
+        }
+        String type = view.groupsAndParts().contains(named) ? ofGroup.orElse(named.value()) : named.value();
+        if (view.groupsAndParts().stream().anyMatch(known -> known.value().equals(SliceOwners.firstGroupOf(type)))) {
             return new EntityTypeKey<>(type);
         }
         GroupId missing = ofGroup.isPresent() || view.groups().contains(named)

@@ -102,7 +102,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private int printStatus(Raft raft, ClusterStatusQuery query) {
         ClusterView all = query.sample(contact -> cluster.timeout()).view();
-        GroupId group = named == null || AllGroupsArgument.areMeantBy(named, all) ? null : named;
+        GroupId group = named == null || AllGroupsArgument.areMeantBy(named, all) ? null : all.groupOf(named);
         ClusterView view = group == null ? all : all.of(group);
         PrintWriter out = spec.commandLine().getOut();
         List<String> problems = new ArrayList<>(view.problems());
@@ -124,6 +124,7 @@ public final class StatusCommand implements Callable<Integer> {
         backups.flatMap(BackupStatus::lastPoint).ifPresent(now::add);
         now.addAll(problems);
         now.addAll(warnings);
+        now.addAll(view.unservedTypes());
         if (json) {
             Map<String, Instant> expiries = raft.operations().certificates().ends();
             view.replicas().stream()
@@ -136,7 +137,8 @@ public final class StatusCommand implements Callable<Integer> {
             view.unresponsive().stream()
                     .filter(contact -> !printed.contains(contact))
                     .forEach(contact -> out.println(StatusJson.unresponsive(contact)));
-            Stream.concat(problems.stream(), warnings.stream())
+            Stream.of(problems, warnings, view.unservedTypes())
+                    .flatMap(List::stream)
                     .filter(problem -> !printed.contains(problem))
                     .forEach(spec.commandLine().getErr()::println);
         } else if (!now.equals(printed)) {

@@ -3,7 +3,9 @@ package org.uitto.tools.operations;
 import java.time.Instant;
 import java.util.Optional;
 import org.uitto.access.Connections;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.role.GroupStatus;
@@ -61,6 +63,7 @@ final class StatusJson {
                                 .map(StatusJson::failure)
                                 .toList())
                 .put("views", status.views().stream().map(StatusJson::view).toList())
+                .put("types", status.parts().stream().map(StatusJson::type).toList())
                 .put("memory_limit", status.memoryLimit())
                 .put("old_versions_checked", status.oldVersions().isComplete())
                 .put(
@@ -93,6 +96,14 @@ final class StatusJson {
                 .put("entity", failure.entityId())
                 .put("event", failure.event())
                 .put("error", failure.error());
+    }
+
+    private static JsonLine type(PartStatus part) {
+        return new JsonLine()
+                .put("name", SliceOwners.typeOf(part.group()))
+                .put("group", part.group())
+                .put("state", StatusTable.kebabCase(part.state()))
+                .put("problem", part.problem());
     }
 
     static JsonLine view(ViewStatus view) {

@@ -1,6 +1,7 @@
 package org.uitto.tools.operations;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,14 +44,26 @@ final class StatusTable {
         List<List<String>> rows = new ArrayList<>();
         rows.add(Stream.concat(HEADER.stream(), Stream.of("(" + connections + ")"))
                 .toList());
-        view.replicas()
-                .forEach(replica -> rows.add(row(replica, view.asSeenByLeader(replica), view.isNonMember(replica))));
+        SharedTypes types = view.sharedTypes();
+        view.byGroup().forEach((group, replicas) -> {
+            replicas.forEach(
+                    replica -> rows.add(row(replica, view.asSeenByLeader(replica), view.isNonMember(replica))));
+            types.in(group).forEach(type -> rows.add(rowOf(type, HEADER.size() + 1, HEADER.size() - 1)));
+        });
         List<String> lines = new ArrayList<>(aligned(rows));
         lines.addAll(problems);
         lines.addAll(view.advice());
         lines.addAll(oldVersions(view));
         lines.addAll(incompatibilities(view));
         return lines;
+    }
+
+    /** Returns the row of a type, which stands indented below its log. */
+    static List<String> rowOf(SharedTypes.SharedType type, int columnCount, int notesColumn) {
+        List<String> row = new ArrayList<>(Collections.nCopies(columnCount, ""));
+        row.set(0, "  " + type.group());
+        row.set(notesColumn, type.notes());
+        return row;
     }
 
     /** Returns a line for each class of which an old version is stored. */
@@ -159,8 +172,9 @@ final class StatusTable {
         }
         status.views().stream()
                 .filter(view -> view.builtPercent() < 100)
-                .forEach(view -> notes.add(
-                        (view.isUnique() ? "" : "view ") + view.name() + " built to " + view.builtPercent() + " %"));
+                .forEach(view -> notes.add((view.isUnique() ? "" : "view ") + view.name()
+                        + (status.parts().isEmpty() ? "" : " of " + view.entityType()) + " built to "
+                        + view.builtPercent() + " %"));
         if (status.group().version() >= ProtocolVersion.FIFTH
                 && !status.oldVersions().isComplete()) {
             notes.add("class versions not checked yet");

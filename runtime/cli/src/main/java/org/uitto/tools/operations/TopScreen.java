@@ -70,15 +70,19 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
             lines.add(ScreenLine.plain(""));
         }
         lines.add(ScreenLine.plain(
-                KEYS + "   (by " + StatusTable.kebabCase(order) + ", " + Math.min(begin + 1, groups.size()) + " to "
-                        + Math.min(begin + pageSize, groups.size()) + " of " + groups.size() + ")"));
+                KEYS + "   (by " + StatusTable.kebabCase(order) + ", " + Math.min(begin + 1, rowCount()) + " to "
+                        + Math.min(begin + pageSize, rowCount()) + " of " + rowCount() + ")"));
         return lines;
     }
 
     /** Returns the number of the last page, for a screen with {@code rows} rows. */
     int lastPage(int rows) {
         int pageSize = Math.max(1, rows - head(Math.max(1, rows / 4)).size() - 2);
-        return Math.max(0, (groups.size() - 1) / pageSize);
+        return Math.max(0, (rowCount() - 1) / pageSize);
+    }
+
+    private int rowCount() {
+        return groups.size() + view.sharedTypes().all().size();
     }
 
     private List<ScreenLine> head(int maxNotices) {
@@ -148,24 +152,26 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
     private List<List<String>> groupRows(Order order) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "LEADER", "TERM", "WRITES/S", "LAG", "SLOWEST", "NOTES"));
-        groups.stream()
-                .sorted(order.comparator())
-                .forEach(group -> rows.add(List.of(
-                        group.group().value(),
-                        group.leader().map(leader -> leader.node().value()).orElse("-"),
-                        group.leader()
-                                .map(leader ->
-                                        String.valueOf(leader.status().group().term()))
-                                .orElse("-"),
-                        group.writesPerSecond().map(String::valueOf).orElse("-"),
-                        group.slowest()
-                                .map(peer -> String.valueOf(peer.lagEntries()))
-                                .orElse("-"),
-                        group.slowest()
-                                .filter(peer -> peer.lagEntries() > 0)
-                                .map(peer -> peer.node().value())
-                                .orElse("-"),
-                        String.join(", ", group.problems()))));
+        SharedTypes types = view.sharedTypes();
+        groups.stream().sorted(order.comparator()).forEach(group -> {
+            rows.add(List.of(
+                    group.group().value(),
+                    group.leader().map(leader -> leader.node().value()).orElse("-"),
+                    group.leader()
+                            .map(leader ->
+                                    String.valueOf(leader.status().group().term()))
+                            .orElse("-"),
+                    group.writesPerSecond().map(String::valueOf).orElse("-"),
+                    group.slowest()
+                            .map(peer -> String.valueOf(peer.lagEntries()))
+                            .orElse("-"),
+                    group.slowest()
+                            .filter(peer -> peer.lagEntries() > 0)
+                            .map(peer -> peer.node().value())
+                            .orElse("-"),
+                    String.join(", ", group.problems())));
+            types.in(group.group()).forEach(type -> rows.add(StatusTable.rowOf(type, 7, 6)));
+        });
         return rows;
     }
 }

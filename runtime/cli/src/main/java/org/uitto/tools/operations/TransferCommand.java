@@ -68,12 +68,12 @@ public final class TransferCommand extends ClusterCommand {
         String leader = outcome.leader().map(NodeId::value).orElse("an unknown node");
         if (target.isPresent() && target.equals(outcome.leader())) {
             printJson(group, StatusTable.kebabCase(TransferOutcome.Result.TRANSFERRED), outcome.leader(), "");
-            printText(leader + " leads " + group + ".");
+            printText(leader + " leads " + describe(raft, group) + ".");
             return ExitCode.OK; // Also if it was the leader already.
         }
         printJson(group, StatusTable.kebabCase(outcome.result()), outcome.leader(), outcome.reason());
         switch (outcome.result()) {
-            case TRANSFERRED -> printText(leader + " leads " + group + ".");
+            case TRANSFERRED -> printText(leader + " leads " + describe(raft, group) + ".");
             case ABANDONED ->
                 printError(leader + " still leads " + group + ": the transfer timed out. " + outcome.reason()
                         + " See \"status " + group + "\" and try again.");
@@ -103,5 +103,13 @@ public final class TransferCommand extends ClusterCommand {
                 .put("result", result)
                 .put("leader", leader)
                 .put("reason", reason));
+    }
+
+    private static String describe(Raft raft, GroupId group) {
+        return raft.proxies()
+                .aliases()
+                .logOf(group)
+                .map(log -> log + ", which has " + group)
+                .orElse(group.value());
     }
 }

@@ -30,7 +30,10 @@ record UpgradePlan(int version, List<GroupId> pending, List<String> blockers) {
 
     /** Returns the version that {@code group} has agreed on. */
     static int agreedVersion(ClusterView view, GroupId group) {
-        return view.members(group).map(Configuration::version).orElse(ProtocolVersion.FIRST);
+        return view.members(group)
+                .or(() -> view.members(view.groupOf(group)))
+                .map(Configuration::version)
+                .orElse(ProtocolVersion.FIRST);
     }
 
     /** Nodes communicate regardless of their groups, so one outdated or unresponsive node blocks all groups. */

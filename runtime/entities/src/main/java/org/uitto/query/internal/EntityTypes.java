@@ -100,8 +100,16 @@ final class EntityTypes {
         Source<List<GroupId>, NotUsed> answers = Source.from(operations.contacts())
                 .flatMapMerge(
                         Integer.MAX_VALUE,
-                        contact -> Source.completionStage(
-                                operations.groups(contact, SEARCH_TIMEOUT).exceptionally(unreachable -> List.of())));
+                        contact -> Source.completionStage(operations
+                                .groups(contact, SEARCH_TIMEOUT)
+                                .thenCompose(groups -> groups.contains(group)
+                                        ? CompletableFuture.completedFuture(groups)
+                                        : operations
+                                                .types()
+                                                .placesAt(contact, SEARCH_TIMEOUT)
+                                                .thenApply(places -> List.copyOf(
+                                                        places.logs().keySet())))
+                                .exceptionally(unreachable -> List.of())));
         return (mode == QueryMode.LIVE
                         ? Source.repeat(answers).throttle(1, SEARCH_INTERVAL).flatMapConcat(round -> round)
                         : answers)

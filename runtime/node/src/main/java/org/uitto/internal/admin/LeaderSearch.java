@@ -16,6 +16,8 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.ReplicaAddress;
+import org.uitto.replicated.PartStatus;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -123,5 +125,14 @@ public record LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddre
                                 .map(leader -> adminClient.operatorToken(
                                         ReplicaAddress.withoutStart(leader.contact()), timeout))
                                 .orElse(none));
+    }
+
+    /** Returns the entity types of a shared log according to its leader; none for another group, or without a leader. */
+    public CompletionStage<List<PartStatus>> parts(GroupId group, Duration timeout) {
+        return find(group, timeout)
+                .thenCompose(found -> found.map(leader -> adminClient
+                                .status(group, leader.contact(), false, timeout)
+                                .thenApply(ReplicaStatus::parts))
+                        .orElse(CompletableFuture.completedFuture(List.of())));
     }
 }

@@ -3,6 +3,7 @@ package org.uitto.internal.hosting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -39,5 +40,9 @@ public final class Aliases {
     /** Reports each later alias, with its log. {@code listener} must not block. */
     void subscribe(BiConsumer<GroupId, GroupId> listener) {
         listeners.add(listener);
+    }
+
+    Map<GroupId, GroupId> all() {
+        return new TreeMap<>(logs);
     }
 }

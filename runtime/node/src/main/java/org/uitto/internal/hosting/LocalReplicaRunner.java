@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorPath;
@@ -17,6 +18,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.GetClusterName;
 import org.uitto.internal.admin.ListStoredGroups;
+import org.uitto.internal.admin.TypePlaces;
 import org.uitto.internal.logging.RoleChange;
 import org.uitto.internal.retirement.RetirementMessage;
 import org.uitto.internal.settings.SettingException;
@@ -78,6 +80,7 @@ public final class LocalReplicaRunner {
             hosted.alias(part, log);
             placement.onChange(part);
         }));
+        node.ifPresent(self -> environment.spawnService(proxies.lookup().behavior(), TypePlaces.ACTOR));
         this.names = new ClusterNameCheck(environment, admin.census());
         node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
         this.factory = node.map(self -> new ReplicaFactory(
@@ -144,6 +147,10 @@ public final class LocalReplicaRunner {
 
     public Aliases aliases() {
         return proxies.aliases();
+    }
+
+    public TypeLookup lookup() {
+        return proxies.lookup();
     }
 
     public TypePlacement placement() {
@@ -258,10 +265,10 @@ public final class LocalReplicaRunner {
 
     /** Returns a reader of the committed events of {@code group}, from the local replica or any other. */
     public EventPageSource eventPages(GroupId group) {
-        return proxies.aliases()
-                .logOf(group)
-                .map(log -> events.eventPages(log, group))
-                .orElseGet(() -> events.eventPages(group));
+        Function<GroupId, EventPageSource> reader =
+                holder -> holder.equals(group) ? events.eventPages(group) : events.eventPages(holder, group);
+        GroupId known = aliases().resolve(group);
+        return TypeLookup.mayBePart(known) ? new ResolvingEventPages(group, lookup(), reader) : reader.apply(known);
     }
 
     /** Returns the commit index of {@code group}, for which it asks the {@code contacts} one after the other. */

@@ -84,7 +84,11 @@ record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
         return census.nodes().values().stream()
                 .flatMap(node -> obstacleOn(node, type, log, members.contains(node.address())).stream())
                 .findFirst()
-                .or(() -> leader.isEmpty() ? Optional.of(log + " has no leader") : Optional.empty());
+                .or(() -> leader.isEmpty() ? Optional.of(log + " has no leader") : Optional.empty())
+                .or(() -> leader.map(status -> status.configuration().version())
+                        .filter(version -> version < ProtocolVersion.SEVENTH)
+                        .map(version -> "a shared log needs protocol version 7, and " + log + " uses version " + version
+                                + ". Update all nodes, then run \"uitto upgrade\""));
     }
 
     private Optional<String> obstacleOn(NodeCensus node, GroupId type, GroupId log, boolean isMember) {

@@ -31,11 +31,14 @@ public final class Proxies {
 
     private final Map<GroupId, ActorRef<Object>> parts = new ConcurrentHashMap<>();
     private final Aliases aliases = new Aliases();
+    private final TypeLookup lookup;
 
     public Proxies(NodeEnvironment environment, AdminClient adminClient) {
         aliases.subscribe((part, log) ->
                 Optional.ofNullable(proxies.get(part)).ifPresent(proxy -> proxy.tell(new ProxyInput.Aliased(log))));
         this.environment = environment;
+        this.lookup = new TypeLookup(
+                environment, adminClient, aliases, group -> contactsOf(group).all());
         this.settings = environment.settings();
         this.reachability = environment.newReachabilityProbe(adminClient);
         this.limits = new ProxyLimits(environment::nanoTime);
@@ -88,6 +91,10 @@ public final class Proxies {
         return aliases;
     }
 
+    public TypeLookup lookup() {
+        return lookup;
+    }
+
     /** Returns the known candidate addresses of the replicas of {@code group}. */
     public KnownAddresses contactsOf(GroupId group) {
         return contacts.computeIfAbsent(
@@ -101,7 +108,7 @@ public final class Proxies {
 
     private ActorRef<Object> newProxy(GroupId group) {
         RemoteReplicas replicas = new RemoteReplicas(environment, group, contactsOf(group), reachability);
-        replicas.whenAliased(log -> {
+        replicas.whenAliased(lookup, log -> {
             aliases.add(group, log);
             return of(aliases.resolve(group));
         });

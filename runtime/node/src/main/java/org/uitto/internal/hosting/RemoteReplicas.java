@@ -38,6 +38,7 @@ final class RemoteReplicas implements ReplicaLocator {
     private final Map<String, String> exactPaths = new ConcurrentHashMap<>();
 
     private @Nullable Function<GroupId, ActorRef<Object>> onAliased;
+    private Optional<TypeLookup> lookup = Optional.empty();
 
     private final Optional<Lookout> reachability;
     /**
@@ -87,7 +88,10 @@ final class RemoteReplicas implements ReplicaLocator {
 
     @Override
     public String diagnosis() {
-        return reachability.map(probe -> probe.report(contacts.all())).orElse("");
+        return lookup.flatMap(types -> types.whyWaiting(group))
+                .map(reason -> ". " + reason)
+                .or(() -> reachability.map(probe -> probe.report(contacts.all())))
+                .orElse("");
     }
 
     @Override
@@ -133,6 +137,7 @@ final class RemoteReplicas implements ReplicaLocator {
         long probeDelayNanos = Math.min(
                 MAX_PROBE_DELAY.toNanos(), settings.proxy().giveUpAfter().toNanos() / 4);
         if (now - since >= probeDelayNanos) {
+            lookup.ifPresent(types -> types.refresh(group));
             Contact.parse(contact).ifPresent(silent -> probe.lookAt(silent, group.value()));
         }
     }
@@ -148,7 +153,8 @@ final class RemoteReplicas implements ReplicaLocator {
     }
 
     /** Sets the implementation of {@link #onAliased}, before the proxy starts. */
-    void whenAliased(Function<GroupId, ActorRef<Object>> handler) {
+    void whenAliased(TypeLookup types, Function<GroupId, ActorRef<Object>> handler) {
+        lookup = Optional.of(types);
         onAliased = handler;
     }
 

@@ -78,6 +78,7 @@ public final class TypePlacement {
     private final NodeEnvironment environment;
     private final LocalReplicaRunner hosting;
     private final Aliases aliases;
+    private final TypeLookup lookup;
     private final CensusTaker census;
     private final CatalogReads catalogs;
     private final Map<GroupId, Placed> types = new ConcurrentSkipListMap<>();
@@ -98,6 +99,7 @@ public final class TypePlacement {
         this.environment = environment;
         this.hosting = hosting;
         this.aliases = proxies.aliases();
+        this.lookup = proxies.lookup();
         this.census = census;
         this.catalogs = new CatalogReads(environment, proxies, () -> execute(() -> {}));
     }
@@ -287,11 +289,13 @@ public final class TypePlacement {
                     hosting.stop(placed.group()); // A group that was started because of the settings is still empty.
             logs().attach(placed.type, log);
             placed.phase = Phase.SHARED;
+            lookup.setWaiting(placed.group(), Optional.empty());
         }
         return placed.phase == Phase.SHARED;
     }
 
     private void useOwnGroups(Placed placed) {
+        lookup.setWaiting(placed.group(), Optional.empty());
         logs().detach(placed.type, Optional.empty());
         placed.type.startOwnGroups();
         placed.phase = Phase.UNCONFIRMED;
@@ -385,7 +389,7 @@ public final class TypePlacement {
                 obstacle = Optional.of(
                         "a node cannot tell whether it has a group of that name. Check the nodes' journals");
             }
-            obstacle.ifPresentOrElse(reason -> warnIfDue(placed, reason), () -> ready.add(placed));
+            obstacle.ifPresentOrElse(reason -> reportWaiting(placed, reason), () -> ready.add(placed));
         }
         // Only the leader continues, because the complete census is expensive in a large cluster.
         ready.removeIf(placed -> !found.census()
@@ -446,12 +450,13 @@ public final class TypePlacement {
                 : Optional.of("one of " + others + " may have it, and has no leader. Start its members, or retire it");
     }
 
-    private void warnIfDue(Placed placed, String reason) {
+    private void reportWaiting(Placed placed, String reason) {
+        String text =
+                placed.group() + " is not added to " + placed.log() + " yet, so its commands wait: " + reason + ".";
+        lookup.setWaiting(placed.group(), Optional.of(text));
         if (environment.nanoTime() - placed.sinceNanos >= WARNING_DELAY.toNanos() && !reason.equals(placed.warning)) {
             placed.warning = reason;
-            environment
-                    .log()
-                    .warn("{} is not added to {} yet, so its commands wait: {}.", placed.group(), placed.log(), reason);
+            environment.log().warn("{}", text);
         }
     }
 }

@@ -5,9 +5,11 @@ import static org.uitto.format.internal.WireFormat.NODE;
 import static org.uitto.format.internal.WireFormat.TEXT;
 import static org.uitto.format.internal.WireFormat.fields;
 
+import java.util.TreeMap;
 import org.uitto.format.internal.WireFormat;
 import org.uitto.internal.admin.GetClusterName;
 import org.uitto.internal.admin.ListStoredGroups;
+import org.uitto.internal.admin.TypePlaces;
 import org.uitto.internal.retirement.RetirementMessage.Report;
 import org.uitto.internal.retirement.RetirementMessage.Retire;
 import org.uitto.internal.retirement.RetirementMessage.Step;
@@ -30,6 +32,15 @@ public final class RetirementKryoRegistrar implements KryoRegistrar {
                 Report.class, 693, fields(Report.class, NODE, GROUP.list(registrations.limits(), 1), TEXT.optional()));
         registrations.register(
                 GetClusterName.class, 697, fields(GetClusterName.class, WireFormat.ref(registrations.actorRefs())));
+        registrations.register(
+                TypePlaces.Get.class, 855, fields(TypePlaces.Get.class, WireFormat.ref(registrations.actorRefs())));
+        registrations.register(
+                TypePlaces.class,
+                856,
+                fields(
+                        TypePlaces.class,
+                        WireFormat.map(GROUP, GROUP, TreeMap::new, registrations.limits(), 2),
+                        WireFormat.map(GROUP, TEXT, TreeMap::new, registrations.limits(), 2)));
         registrations.register(
                 ListStoredGroups.class,
                 696,

@@ -33,6 +33,12 @@ final class PageJson {
                 .put("members", truncate(group.configuration().toString()))
                 .put("last", group.lastLog().index())
                 .put("commit", group.commitIndex());
+        ArrayNode types = json.putArray("types");
+        status.parts()
+                .forEach(part -> types.addObject()
+                        .put("group", part.group())
+                        .put("state", jsonName(part.state()))
+                        .put("problem", part.problem().map(PageJson::truncate).orElse(null)));
     }
 
     /** Writes the full status of this node in a group. */

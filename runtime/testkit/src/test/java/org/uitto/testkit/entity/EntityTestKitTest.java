@@ -7,6 +7,7 @@ import static org.uitto.testkit.entity.Wallet.KEY;
 import static org.uitto.testkit.entity.Wallet.SAVINGS;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.Entity;
@@ -23,6 +24,10 @@ class EntityTestKitTest {
 
     private static void payAndCheck(EntityRun run) {
         run.split(SAVINGS, SAVINGS.sliceOf("b"));
+        payWithoutSplit(run);
+    }
+
+    private static void payWithoutSplit(EntityRun run) {
         for (int i = 0; i < 20; i++) {
             pay(run, 1);
             run.runFor(Duration.ofMillis(300));
@@ -60,5 +65,18 @@ class EntityTestKitTest {
 
         TestKitFailure failure = assertThrows(TestKitFailure.class, () -> kit.replay("1", run -> pay(run, 1)));
         assertTrue(failure.toString().contains("Savings does not run"), failure::toString);
+    }
+
+    @Tag("thorough")
+    @Test
+    void runsTypesInASharedLog() {
+        Wallet.kit("uitto.entities.shared-log = main")
+                .faults(Faults.random())
+                .seeds(1, Integer.getInteger("seeds", 2))
+                .check(run -> {
+                    payWithoutSplit(run);
+                    Throwable refusal = assertThrows(CompletionException.class, () -> run.await(run.split(KEY, 512)));
+                    assertTrue(refusal.toString().contains("shared-main"), refusal::toString);
+                });
     }
 }

@@ -87,9 +87,7 @@ public final class SplitRequest {
     private CompletionStage<?> advance(GroupLayout layout) {
         Optional<String> log = node.logOf(key.group());
         if (log.isPresent()) {
-            throw new IllegalStateException(
-                    "Entity type " + key.name() + " cannot be split, because it is in the shared log " + log.get()
-                            + ". Move it to its own group first, with \"uitto move " + key.name() + " --to own\".");
+            throw new IllegalStateException(refusalOfShared(key.name(), log.get()));
         }
         Optional<Split> pending = layout.pending();
         if (pending.isPresent()) {
@@ -135,5 +133,11 @@ public final class SplitRequest {
                     proposedNumber = current.splits().contains(split) ? split.number() : UNKNOWN;
                     return current;
                 });
+    }
+
+    /** Returns why a type in a shared log cannot be split. */
+    public static String refusalOfShared(String type, String log) {
+        return "Entity type " + type + " cannot be split, because it is in the shared log " + log
+                + ". Move it to its own group first, with \"uitto move " + type + " --to own\".";
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.divergence;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.part.PartChecksums;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
@@ -109,7 +111,8 @@ final class ComparisonRound {
         boolean isDisputed = majority.isEmpty() && isClosed && isDisputed();
         for (ChecksumReport report : reports.values()) {
             Optional<ComparisonResult> result = isDisputed && differsFromAny(report)
-                    ? Optional.of(new ComparisonResult(index, Verdict.DISPUTED, List.of()))
+                    ? Optional.of(new ComparisonResult(
+                            index, Verdict.DISPUTED, List.of(), partsUnlike(report, reports.values())))
                     : majority.flatMap(majorityState -> result(report, majorityState));
             result.filter(verdict -> sentVerdicts.put(report.from().node(), verdict.verdict()) != verdict.verdict())
                     .ifPresent(verdict -> verdicts.put(report.from(), verdict));
@@ -127,6 +130,21 @@ final class ComparisonRound {
                 .toList();
         return sources.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new ComparisonResult(index, Verdict.DIFFERS, sources));
+                : Optional.of(new ComparisonResult(
+                        index,
+                        Verdict.DIFFERS,
+                        sources,
+                        PartChecksums.differing(report.state().checksum(), majorityState.checksum())
+                                .toList()));
+    }
+
+    private static List<String> partsUnlike(ChecksumReport report, Collection<ChecksumReport> others) {
+        return others.stream()
+                .filter(other -> diverge(report, other))
+                .flatMap(other -> PartChecksums.differing(
+                        report.state().checksum(), other.state().checksum()))
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

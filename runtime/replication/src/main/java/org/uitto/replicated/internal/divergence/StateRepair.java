@@ -131,7 +131,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         verification.end();
         switch (result.verdict()) {
             case ALIKE -> onMatch();
-            case DISPUTED -> onDispute(result.index());
+            case DISPUTED -> onDispute(result);
             case DIFFERS -> onDivergence(result);
         }
     }
@@ -172,8 +172,13 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         exchange.cancel();
     }
 
-    private void onDispute(long index) {
-        String message = "The replicas' states have diverged at index " + index
+    private static String placeOf(ComparisonResult result) {
+        return "at index " + result.index()
+                + (result.parts().isEmpty() ? "" : ", in " + String.join(", ", result.parts()));
+    }
+
+    private void onDispute(ComparisonResult result) {
+        String message = "The replicas' states have diverged " + placeOf(result)
                 + ", and no state has a majority. The correct state is unknown, so " + check.group()
                 + " rejects commands and reads. Start any member that is down, or see \"State divergence\" in"
                 + " docs/operate/runbook.md." + CAUSE;
@@ -191,7 +196,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         }
 
         snapshots.setStateValid(false);
-        String message = "The state of this replica has diverged from the majority at index " + result.index() + ". ";
+        String message = "The state of this replica has diverged from the majority " + placeOf(result) + ". ";
         if (wasReplaced) {
             long waitSeconds = MIN_BACKOFF.toSeconds() << Math.min(failures, MAX_DOUBLINGS);
             failures++;

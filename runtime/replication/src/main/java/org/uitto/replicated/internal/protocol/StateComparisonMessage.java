@@ -122,10 +122,17 @@ public sealed interface StateComparisonMessage {
      * Informs a participant of its verdict in the comparison at {@code index}.
      *
      * @param sources for a diverged replica, the replicas that have the majority's state; otherwise empty
+     * @param parts the parts of a shared log that differ, which only protocol version 7 has
      */
-    record ComparisonResult(long index, Verdict verdict, List<Participant> sources) implements Remote {
+    record ComparisonResult(long index, Verdict verdict, List<Participant> sources, List<String> parts)
+            implements Remote {
         public ComparisonResult {
             sources = List.copyOf(sources);
+            parts = List.copyOf(parts);
+        }
+
+        public ComparisonResult(long index, Verdict verdict, List<Participant> sources) {
+            this(index, verdict, sources, List.of());
         }
 
         @Override

@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.util.ByteString;
+import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.store.LogLayout;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
@@ -29,6 +30,7 @@ public final class StateComparisonCodec {
     private static final int SNAPSHOT_OFFER = 4;
     private static final int VIEW_REPORT = 5;
     private static final int RELEASE_REPORT = 6;
+    private static final int RESULT_WITH_PARTS = 7;
     private static final int MIN_PARTICIPANT_BYTES = 2;
 
     private StateComparisonCodec() {}
@@ -39,11 +41,14 @@ public final class StateComparisonCodec {
             output.writeByte(CHECKSUM_REPORT);
             writeReport(output, report);
         } else if (message instanceof ComparisonResult result) {
-            output.writeByte(COMPARISON_RESULT);
+            output.writeByte(result.parts().isEmpty() ? COMPARISON_RESULT : RESULT_WITH_PARTS);
             output.writeVarLong(result.index(), true);
             output.writeString(result.verdict().name());
             limits.writeCount(output, result.sources().size());
             result.sources().forEach(source -> writeParticipant(output, source));
+            if (!result.parts().isEmpty()) {
+                WireFormat.TEXT.list(limits, 1).write(output, result.parts());
+            }
         } else if (message instanceof SnapshotRequest request) {
             output.writeByte(SNAPSHOT_REQUEST);
             writeParticipant(output, request.from());
@@ -75,11 +80,14 @@ public final class StateComparisonCodec {
         return new Comparison(
                 switch (kind) {
                     case CHECKSUM_REPORT -> readReport(input);
-                    case COMPARISON_RESULT ->
+                    case COMPARISON_RESULT, RESULT_WITH_PARTS ->
                         new ComparisonResult(
                                 input.readVarLong(true),
                                 LogLayout.valid(() -> Verdict.valueOf(LogLayout.text(input))),
-                                readSources(input, limits));
+                                readSources(input, limits),
+                                kind == RESULT_WITH_PARTS
+                                        ? WireFormat.TEXT.list(limits, 1).read(input)
+                                        : List.of());
                     case SNAPSHOT_REQUEST -> new SnapshotRequest(readParticipant(input), input.readVarLong(true));
                     case SNAPSHOT_OFFER ->
                         new SnapshotOffer(LogLayout.readNode(input), LogLayout.readSnapshotInfo(input, limits));

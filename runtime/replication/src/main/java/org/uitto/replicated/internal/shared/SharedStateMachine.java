@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Inside;
+import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -29,7 +31,9 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.machine.UnreadableValues;
+import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.PartChecksums;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -213,6 +217,10 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     public Decision<Object, SharedState> read(SharedState state, Object command) {
         if (command instanceof LogCommand.GetParts query) {
             return namesIn(state, query.replyTo());
+        } else if (command instanceof MessageCommand.GetStatus query
+                && state.catalog.names().isEmpty()) {
+            // Without parts, an operator's tool cannot tell a log from an actor.
+            return Decision.of(state, List.of(new Step.Reply(query.replyTo().unsafeUpcast(), MessageStatus.NONE)));
         } else if (command instanceof InPart inPart) {
             PartRunner runner = runnerFor(state, inPart);
             Decision<Object, Object> own = runner.machine.read(stateOf(state, runner), inPart.value());
@@ -354,12 +362,14 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             CRC32C states = new CRC32C();
             CRC32C code = new CRC32C();
             states.update(sessions);
+            SortedMap<String, String> parts = new TreeMap<>();
             for (Map.Entry<String, Checksum> part : byPart.entrySet()) {
                 StateChecksum own = part.getValue().compute(BytesByPart.NONE);
-                states.update(own.checksum().getBytes(StandardCharsets.UTF_8));
+                parts.put(part.getKey(), own.checksum());
                 code.update((part.getKey() + " " + own.schema()).getBytes(StandardCharsets.UTF_8));
             }
-            return new StateChecksum(Long.toHexString(states.getValue()), Long.toHexString(code.getValue()));
+            return new StateChecksum(
+                    PartChecksums.join(Long.toHexString(states.getValue()), parts), Long.toHexString(code.getValue()));
         });
     }
 

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.part.PartChecksums;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ChecksumReport;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ComparisonResult;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
@@ -158,5 +160,24 @@ class ComparisonRoundTest {
 
         assertFalse(round.isDisputed());
         assertEquals(Map.of(), verdictsByNode(round, true));
+    }
+
+    @Test
+    void theVerdictNamesThePartsOfASharedLogThatDiffer() {
+        ComparisonRound round = among("a", "b", "c");
+        Function<String, String> withOrder =
+                sum -> PartChecksums.join("0", new TreeMap<>(Map.of("entities-Cart", "1", "entities-Order", sum)));
+        report(round, "a", withOrder.apply("2"));
+        report(round, "c", withOrder.apply("3"));
+        List<String> order = List.of("entities-Order");
+        assertEquals(
+                new ComparisonResult(INDEX, Verdict.DISPUTED, List.of(), order),
+                round.verdicts(true).get(at("c")));
+
+        report(round, "b", withOrder.apply("2"));
+
+        assertEquals(
+                new ComparisonResult(INDEX, Verdict.DIFFERS, List.of(at("a"), at("b")), order),
+                round.verdicts(true).get(at("c")));
     }
 }

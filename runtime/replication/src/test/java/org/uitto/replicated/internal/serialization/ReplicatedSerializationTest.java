@@ -375,6 +375,10 @@ class ReplicatedSerializationTest {
                         162,
                         "02" + "ac02" + "444946464552d3" + "01" + here),
                 Arguments.of(
+                        new Comparison(new ComparisonResult(300, Verdict.DIFFERS, List.of(HERE), List.of("ab"))),
+                        162,
+                        "07" + "ac02" + "444946464552d3" + "01" + here + "01" + "61e2"),
+                Arguments.of(
                         new Comparison(new ViewReport(
                                 new ChecksumReport(HERE, 300, new StateChecksum("ab", "cd")),
                                 ByteString.fromInts(7, 8),

@@ -1,0 +1,155 @@
+package org.uitto.internal.hosting;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.backup.internal.SliceOwners;
+import org.uitto.concurrent.internal.StageResults;
+import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.TypePlaces;
+import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
+
+/** Asks the nodes which entity types are in shared logs, and why new ones are not yet. It answers the same for this node. Thread-safe. */
+public final class TypeLookup {
+    /** Most requests to an ordinary group are answered earlier, and so cause no lookup. */
+    private static final Duration FIRST_DELAY = Duration.ofMillis(100);
+
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    private final NodeEnvironment environment;
+    private final AdminClient admin;
+    private final Aliases aliases;
+    private final Function<GroupId, Collection<String>> contacts;
+    private final Map<GroupId, String> waitingHere = new ConcurrentSkipListMap<>();
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
+    private volatile Map<GroupId, String> waitingElsewhere = Map.of();
+
+    TypeLookup(
+            NodeEnvironment environment,
+            AdminClient admin,
+            Aliases aliases,
+            Function<GroupId, Collection<String>> contacts) {
+        this.environment = environment;
+        this.admin = admin;
+        this.aliases = aliases;
+        this.contacts = contacts;
+        aliases.subscribe((part, log) -> waitingHere.remove(part));
+    }
+
+    /** Returns the behavior of the actor {@link TypePlaces#ACTOR}. */
+    Behavior<TypePlaces.Get> behavior() {
+        return Behaviors.receiveMessage(request -> {
+            request.replyTo().tell(new TypePlaces(aliases.all(), waitingHere()));
+            return Behaviors.same();
+        });
+    }
+
+    /** Records why a type of this node is not added to its log yet; empty if it no longer waits. */
+    void setWaiting(GroupId type, Optional<String> reason) {
+        reason.ifPresentOrElse(text -> waitingHere.put(type, text), () -> waitingHere.remove(type));
+    }
+
+    /** Returns why each new type of this node is not added to its log yet. */
+    public SortedMap<GroupId, String> waitingHere() {
+        return new TreeMap<>(waitingHere);
+    }
+
+    /** Returns why a type is not added to its log yet, according to this node or the last {@link #refresh}. */
+    Optional<String> whyWaiting(GroupId type) {
+        return Optional.ofNullable(waitingHere.getOrDefault(type, waitingElsewhere.get(type)));
+    }
+
+    /** Starts to ask the nodes about a group that does not reply, unless a request was sent recently. */
+    void refresh(GroupId group) {
+        if (mayBePart(group) && isRefreshing.compareAndSet(false, true)) {
+            StageResults.successful(contacts.apply(group), contact -> placesAt(contact, INTERVAL))
+                    .thenAccept(replies -> {
+                        waitingElsewhere = waitingIn(replies.values());
+                        after(INTERVAL, () -> isRefreshing.set(false));
+                    });
+        }
+    }
+
+    /** Returns why new types wait on the nodes at these addresses, which must support protocol version 7. */
+    public CompletionStage<SortedMap<GroupId, String>> waitingAt(Collection<String> nodes, Duration timeout) {
+        return StageResults.successful(nodes, contact -> ask(contact, timeout))
+                .thenApply(replies -> waitingIn(replies.values()));
+    }
+
+    private SortedMap<GroupId, String> waitingIn(Collection<TypePlaces> replies) {
+        TreeMap<GroupId, String> waiting = new TreeMap<>();
+        replies.forEach(reply -> reply.waiting().forEach(waiting::putIfAbsent));
+        waiting.keySet().removeIf(type -> aliases.logOf(type).isPresent());
+        return waiting;
+    }
+
+    /** Asks the node at {@code contact}, of any release, and adds its parts to the aliases. */
+    public CompletionStage<TypePlaces> placesAt(String contact, Duration timeout) {
+        return admin.version(contact, timeout)
+                .thenCompose(version -> version.orElse(0) < ProtocolVersion.SEVENTH
+                        ? completedFuture(TypePlaces.NONE)
+                        : ask(contact, timeout));
+    }
+
+    private CompletionStage<TypePlaces> ask(String contact, Duration timeout) {
+        return admin.query(admin.pathOf(TypePlaces.ACTOR, contact), TypePlaces.class, TypePlaces.Get::new, timeout)
+                .thenApply(places -> {
+                    places.logs().forEach(aliases::add);
+                    return places;
+                });
+    }
+
+    static boolean mayBePart(GroupId group) {
+        return group.value().startsWith(SliceOwners.firstGroupOf(""));
+    }
+
+    /**
+     * Runs an operation on the Raft group that has the data of {@code name}: its log, or else itself. No node answers an
+     * operation on a part, so it is started at once, and again for the log if the name turns out to be a part.
+     */
+    public <T> CompletionStage<T> onGroupOf(GroupId name, Function<GroupId, CompletionStage<T>> operation) {
+        GroupId known = aliases.resolve(name);
+        CompletionStage<T> direct = operation.apply(known);
+        if (!mayBePart(known)) {
+            return direct;
+        }
+        CompletableFuture<GroupId> log = new CompletableFuture<>();
+        Cancellable first = after(FIRST_DELAY, () -> search(name, log));
+        direct.whenComplete((result, failure) -> {
+            first.cancel();
+            log.complete(aliases.resolve(name));
+        });
+        return log.thenCompose(group -> group.equals(name) ? direct : operation.apply(group));
+    }
+
+    private void search(GroupId name, CompletableFuture<GroupId> log) {
+        aliases.logOf(name).ifPresent(log::complete);
+        if (!log.isDone()) {
+            for (String contact : contacts.apply(name)) {
+                placesAt(contact, INTERVAL).thenRun(() -> aliases.logOf(name).ifPresent(log::complete));
+            }
+            after(INTERVAL, () -> search(name, log));
+        }
+    }
+
+    private Cancellable after(Duration delay, Runnable task) {
+        return environment
+                .system()
+                .scheduler()
+                .scheduleOnce(delay, task, environment.system().executionContext());
+    }
+}

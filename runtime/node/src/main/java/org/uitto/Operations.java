@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,7 +183,7 @@ public final class Operations {
 
     private CompletionStage<ErasureStatus> erasureStatus(
             String name, GroupId group, Optional<String> entityId, Duration timeout) {
-        Optional<String> key = group.value().equals(name) ? entityId : entityId.map(id -> InPart.keyOf(name, id));
+        Optional<String> key = group.value().equals(name) ? entityId : Optional.of(InPart.keyOf(name, entityId.orElse(null)));
         return nodes.possibleHolders(timeout).thenCompose(all -> {
             ErasureQuery query = new ErasureQuery(adminClient, search, group, key.orElse(""), all, timeout);
             return hosting.eventPages(group).committedIndex().thenCompose(query::run);
@@ -213,7 +214,15 @@ public final class Operations {
     }
 
     private RetirementOperation retirement(String name, Duration timeout) {
-        return new RetirementOperation(system, nodes, search, messages::proxyOf, new GroupId(name), timeout);
+        return new RetirementOperation(
+                system,
+                nodes,
+                search,
+                messages::proxyOf,
+                (log, id) -> erasureStatus(
+                        log.value(), Optional.of(id), Collections.min(List.of(timeout, Duration.ofSeconds(2)))),
+                new GroupId(name),
+                timeout);
     }
 
     /**
@@ -415,14 +424,14 @@ public final class Operations {
      */
     @InternalApi
     public CompletionStage<Boolean> takeLeadershipIfAble(String name, Duration timeout) {
-        GroupId group = hosting.aliases().resolve(new GroupId(name));
         return statuses(timeout)
                 .thenCompose(own -> own.groups().stream()
-                        .filter(replica ->
-                                replica.group().group().equals(group) && LeadershipEligibility.canLead(replica))
+                        .filter(replica -> LeadershipEligibility.canLead(replica, name))
                         .findFirst()
                         .map(replica -> transferLeadership(
-                                        name, Optional.of(replica.group().node()), timeout)
+                                        replica.group().group().value(),
+                                        Optional.of(replica.group().node()),
+                                        timeout)
                                 .thenApply(outcome -> true))
                         .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }

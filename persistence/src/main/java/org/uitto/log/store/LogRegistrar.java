@@ -35,6 +35,7 @@ import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.log.store.SnapshotTransfer.FetchChunk;
+import org.uitto.log.store.internal.PartMarker;
 
 /**
  * Registers the serializers of a log's journal events and of the snapshot transfer messages. Named in
@@ -45,6 +46,7 @@ public final class LogRegistrar implements KryoRegistrar {
     private static final int LOG_MUTATIONS = 100;
     private static final int FETCH_CHUNK = 101;
     private static final int CHUNK = 102;
+    private static final int PART_MARKER = 840;
     private static final int MIN_PEER_BYTES = 9;
 
     /** Called when the actor system starts. */
@@ -55,6 +57,7 @@ public final class LogRegistrar implements KryoRegistrar {
         registrations.register(LogMutations.class, LOG_MUTATIONS, new LogMutationsSerializer(registrations.limits()));
         registrations.register(FetchChunk.class, FETCH_CHUNK, new FetchChunkSerializer(registrations.limits()));
         registrations.register(Chunk.class, CHUNK, new ChunkSerializer(registrations.limits()));
+        registrations.register(PartMarker.class, PART_MARKER);
     }
 
     /** Format: the number of mutations, then each with its type (1 byte) and its fields. */

@@ -41,6 +41,7 @@ import org.uitto.log.store.LogNotice.LogFailed;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.log.store.LogNotice.Recovered;
 import org.uitto.log.store.internal.LogJournalActor;
+import org.uitto.log.store.internal.PartMarker;
 
 /**
  * Persists one replica's log. Term, vote and entries share one persistence id, so they are totally ordered: if a write
@@ -161,6 +162,7 @@ public final class LogStore extends LogJournalActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(LogMutations.class, this::replay)
+                .match(PartMarker.class, marker -> replay(new LogMutations(List.of())))
                 .matchEquals(RETIREMENT_MARKER, marker -> isRetired = true)
                 .match(RecoveryCompleted.class, completed -> start())
                 .build();

@@ -220,7 +220,7 @@ public final class EntityErasure {
                         Optional.of(entityId),
                         timeout,
                         status -> status.outstanding().isEmpty(),
-                        groups::add)
+                        group -> groups.add(node.logOf(group).orElse(group)))
                 .thenCompose(status -> {
                     if (status.isComplete()) {
                         return node.operations().backups().awaitExpiry(groups, deadline.remaining());

@@ -32,7 +32,7 @@ class RequestAuthorizationTest {
     /** A node that requires an operator's certificate refuses these without a login. */
     private static final String OPERATOR = """
         KeeperMessage.GetEntries KeeperMessage.GetExtent KeeperMessage.GetPiece
-        MessageCommand.Discard MessageCommand.GetContent
+        MessageCommand.Discard MessageCommand.GetContent LogCommand.RetirePart
         RebuildCommand.Export RebuildCommand.Inspect RebuildCommand.Repair
         Fence RecoveryMessage.BeginAgain RecoveryMessage.Identify RecoveryMessage.JoinAnew
         RegistryMessage.Update
@@ -52,6 +52,7 @@ class RequestAuthorizationTest {
         GetClusterName GroupDirectory.ListGroups ListStoredGroups TypePlaces.Get
         LeaseCommand.Acquire LeaseCommand.Fence LeaseCommand.GetOwners LeaseCommand.Release LeaseCommand.Renew
         LeaseCommand.RenewShare
+        LogCommand.AddParts LogCommand.GetParts ReplicaInput.GetPartEvents
         MessageCommand.CopiesErased MessageCommand.Deliver MessageCommand.EraseCopies MessageCommand.GetPeers
         MessageCommand.GetRoutes MessageCommand.GetStatus MessageCommand.Pause MessageCommand.Probe MessageCommand.Resume
         OperatorMessage.Login

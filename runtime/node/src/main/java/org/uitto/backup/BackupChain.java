@@ -75,11 +75,15 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
 
     /** Returns the groups of the newest backup, in file order. */
     public List<GroupBackup> newest() {
-        return summaries.get(summaries.size() - 1).groups();
+        return last().groups();
+    }
+
+    BackupSummary last() {
+        return summaries.get(summaries.size() - 1);
     }
 
     /** Returns the groups that the newest backup could not copy. */
     List<String> missing() {
-        return summaries.get(summaries.size() - 1).missing();
+        return last().missing();
     }
 }

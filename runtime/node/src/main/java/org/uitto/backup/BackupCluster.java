@@ -74,6 +74,11 @@ public interface BackupCluster {
         return Optional.empty();
     }
 
+    /** Reads the parts of a shared log; empty if {@code group} is an ordinary actor. Needs protocol version 7. */
+    default CompletionStage<Optional<List<String>>> partsOf(GroupId group) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
     /** Reads the layout of an entity type. */
     default CompletionStage<EntityLayoutReader.Layout> layoutOf(String entityType) {
         return CompletableFuture.completedFuture(EntityLayoutReader.Layout.UNSPLIT);

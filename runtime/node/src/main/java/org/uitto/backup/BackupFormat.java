@@ -74,6 +74,12 @@ final class BackupFormat {
     /** A page of the event history of such a section, in place of a {@link #CHUNK}; see {@code PageOutline}. */
     static final byte OUTLINE = 12;
 
+    /**
+     * Precedes {@link #END} if there are shared logs, from protocol version 7. Each has a line with its name and those of its parts, separated by spaces.
+     * Earlier releases refuse this kind, because they would start these types empty.
+     */
+    static final byte PARTS = 13;
+
     static final int RECORD_HEADER_BYTES = 5;
     static final int CHECKSUM_BYTES = 4;
 

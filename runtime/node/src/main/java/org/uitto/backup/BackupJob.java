@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -30,6 +31,7 @@ import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
+import org.uitto.replicated.internal.shared.SharedLog;
 
 /** Writes one backup to a file, one group at a time. Blocks its thread. */
 final class BackupJob {
@@ -101,6 +103,7 @@ final class BackupJob {
         }
         try (BackupWriter writer = BackupWriter.create(file, label)) {
             writeGroupsAndFiles(writer, groups, before);
+            writer.parts(parts(writer, groups, before));
             Contents contents = writer.finish(failed.keySet());
             List<String> fullInstead = writer.ends().keySet().stream()
                     .filter(group ->
@@ -114,7 +117,11 @@ final class BackupJob {
                     .forEach(node -> unresponsive.add(node.address()));
             unresponsive.removeAll(platform.join(backupCluster.forgotten(Set.copyOf(unresponsive), request.timeout())));
             BackupSummary summary = new BackupSummary(
-                    label, contents.summary().groups(), contents.summary().missing(), unlisted);
+                    label,
+                    contents.summary().groups(),
+                    contents.summary().missing(),
+                    unlisted,
+                    contents.summary().parts());
             return new BackupReport(file, Files.size(file), summary, fullInstead, failed, unresponsive);
         }
     }
@@ -126,9 +133,45 @@ final class BackupJob {
         try (BackupWriter writer = BackupWriter.create(request.file(), label(groups, point.before()), false)) {
             writeGroupsAndFiles(writer, groups, point.base());
             lastCopies.write(writer, point, failed.keySet());
+            writer.parts(parts(writer, groups, point.previous()));
             Contents contents = writer.finish(failed.keySet());
             return new Result(contents.completedBy(contents.bases().keySet(), point.base()), cutSpan, failed);
         }
+    }
+
+    /** Returns the parts of each shared log. Those that were added or retired during the backup are among them. */
+    private Map<String, List<String>> parts(BackupWriter writer, Selection groups, Optional<Contents> previous)
+            throws IOException {
+        Map<String, List<String>> byLog = new TreeMap<>();
+        previous.ifPresent(backup -> byLog.putAll(backup.summary().parts()));
+        byLog.keySet().retainAll(failed.keySet());
+        groups.census().parts().forEach((log, parts) -> {
+            if (failed.containsKey(log.value())) {
+                byLog.merge(log.value(), parts, BackupJob::union);
+            }
+        });
+        for (GroupSectionHeader end : writer.ends().values()) {
+            GroupId group = end.group();
+            if (SharedLog.mayBeLog(group) && end.configuration().version() >= ProtocolVersion.SEVENTH) {
+                try {
+                    platform.join(backupCluster.partsOf(group))
+                            .ifPresent(parts -> byLog.put(
+                                    group.value(),
+                                    union(parts, groups.census().parts().getOrDefault(group, List.of()))));
+                } catch (CompletionException e) {
+                    throw new UnusableBackupException(
+                            group + " did not report its entity types: " + e.getCause() + ". Run the backup again.", e);
+                }
+            }
+        }
+        return byLog;
+    }
+
+    private static List<String> union(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private Selection select(Optional<Contents> previous) throws IOException {

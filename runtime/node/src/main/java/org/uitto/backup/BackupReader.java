@@ -73,6 +73,9 @@ final class BackupReader {
 
         /** Receives the names of the groups that could not be copied. */
         default void missing(List<String> groups) {}
+
+        /** Receives the parts of a shared log. */
+        default void parts(String log, List<String> parts) {}
     }
 
     private final Path file;
@@ -241,6 +244,10 @@ final class BackupReader {
                 visitor.endOfGroup(position);
                 groups++;
             }
+            case BackupFormat.PARTS ->
+                linesFrom(body, 0).stream()
+                        .map(line -> List.of(line.split(" ")))
+                        .forEach(names -> visitor.parts(names.get(0), names.subList(1, names.size())));
             case BackupFormat.END -> {
                 if (ByteBuffer.wrap(body).getInt() != groups) {
                     throw new IllegalArgumentException(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.apache.pekko.util.ByteString;
@@ -34,12 +36,30 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
  *     the {@code groups}, it has an outdated copy
  * @param unlisted one reason for each node that did not list its groups. The backup may lack such groups without naming them as {@code missing}.
  *     A file records these nodes only from protocol version 6
+ * @param parts for each shared log among the {@code groups} and the {@code missing} ones, the group names of its entity types, such as {@code entities-Order}
  */
-public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing, List<String> unlisted) {
+public record BackupSummary(
+        BackupLabel label,
+        List<GroupBackup> groups,
+        List<String> missing,
+        List<String> unlisted,
+        Map<String, List<String>> parts) {
     public BackupSummary {
+        parts = Collections.unmodifiableMap(new TreeMap<>(parts));
         groups = List.copyOf(groups);
         missing = List.copyOf(missing);
         unlisted = List.copyOf(unlisted);
+    }
+
+    /** Creates the summary of a backup without shared logs. */
+    public BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing, List<String> unlisted) {
+        this(label, groups, missing, unlisted, Map.of());
+    }
+
+    /** Returns the name of a group, with the types that it has if it is a shared log. */
+    public String describe(String group) {
+        List<String> types = parts.getOrDefault(group, List.of());
+        return types.isEmpty() ? group : group + " (" + String.join(", ", types) + ")";
     }
 
     /** Creates the summary of a backup for which all nodes have listed their groups. */
@@ -164,6 +184,7 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         private List<String> missing = List.of();
 
         private List<String> unlisted = List.of();
+        private final Map<String, List<String>> parts = new HashMap<>();
         private LogFingerprint fingerprint = LogFingerprint.NONE;
 
         Contents contents() {
@@ -177,7 +198,8 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
                             missing,
                             couldList
                                     ? unlisted
-                                    : List.of("The nodes report their stored groups only from protocol version 5")),
+                                    : List.of("The nodes report their stored groups only from protocol version 5"),
+                            parts),
                     Map.copyOf(endings),
                     manifests,
                     files,
@@ -209,6 +231,11 @@ public record BackupSummary(BackupLabel label, List<GroupBackup> groups, List<St
         @Override
         public void missing(List<String> names) {
             missing = names;
+        }
+
+        @Override
+        public void parts(String log, List<String> names) {
+            parts.put(log, names);
         }
 
         @Override

@@ -218,6 +218,16 @@ final class BackupWriter implements Closeable {
         setEnd(header, last);
     }
 
+    /** Records the parts of each shared log, if there are any logs. */
+    void parts(Map<String, List<String>> byLog) throws IOException {
+        StringBuilder lines = new StringBuilder();
+        byLog.forEach((log, parts) ->
+                lines.append((log + " " + String.join(" ", parts)).strip()).append('\n'));
+        if (!byLog.isEmpty()) {
+            record(BackupFormat.PARTS, lines.toString().getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
     Mark mark() throws IOException {
         return new Mark(channel.position(), records, groups, ends());
     }

@@ -99,7 +99,7 @@ public final class Backups {
      * A backup request.
      *
      * @param actors the names of the replicated actors to back up; empty for all. A group of an entity type that was
-     *     split stands for all groups of the type
+     *     split stands for all groups of the type, and a type in a shared log for that whole log
      * @param file the file to create; it must not exist, and its folder must exist
      * @param since the base backup for an incremental backup, in the same folder: only entries committed since then are
      *     read. Empty for a full backup

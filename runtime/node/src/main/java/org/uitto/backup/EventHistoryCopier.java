@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.uitto.backup.BackupSourceSelector.Source;
 import org.uitto.history.EventPage;
+import org.uitto.replicated.internal.events.RetainedPartPage;
 
 /** Copies the events that a group keeps from before its snapshot into a backup. What one replica lacks is taken from another. Blocks its thread. */
 final class EventHistoryCopier {
@@ -38,7 +39,7 @@ final class EventHistoryCopier {
             if (oldest.isEmpty()) {
                 return;
             }
-            EventPage page = oldest.get().upTo(lastIndex);
+            EventPage page = RetainedPartPage.upTo(oldest.get(), lastIndex);
             target.add(page.withoutBefore(next));
             next = page.lastIndex() + 1;
         }

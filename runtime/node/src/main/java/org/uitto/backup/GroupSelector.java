@@ -94,7 +94,10 @@ final class GroupSelector {
                                     + " ms (uitto.proxy.give-up-after). Are they up, and is uitto.system-name the name of their actor system?"
                             : "None of " + all.unavailable().keySet() + " runs with a leader. See \"status\".");
         }
-        SortedSet<GroupId> named = names.stream().map(GroupId::new).collect(Collectors.toCollection(TreeSet::new));
+        SortedSet<GroupId> named = names.stream()
+                .map(GroupId::new)
+                .map(all.census()::resolve)
+                .collect(Collectors.toCollection(TreeSet::new));
         if (!all.copied().containsAll(named)) {
             named.removeAll(all.copied());
             throw new UnusableBackupException("No node hosts " + named
@@ -127,6 +130,8 @@ final class GroupSelector {
         groups.addAll(census.storedOnly());
         groups.remove(leaseGroup); // It starts on demand, and its leases expire.
         groups.addAll(census.started());
+        // A node starts an empty group for a part until it learns of the log.
+        census.parts().values().forEach(parts -> parts.forEach(part -> groups.remove(new GroupId(part))));
         Selection found = new Selection(new TreeSet<>(), new TreeMap<>(), census);
         for (GroupId group : groups) {
             GroupCondition condition = GroupCondition.of(census, group);

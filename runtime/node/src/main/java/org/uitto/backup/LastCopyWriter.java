@@ -15,8 +15,12 @@ import org.uitto.backup.internal.BackupLayout;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.internal.ManifestPrefix;
 import org.uitto.replicated.internal.events.OfflinePurge;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.shared.SharedAddressing;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.store.internal.StoreFile;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
@@ -184,16 +188,25 @@ record LastCopyWriter(PointReader reader, ActorSystem<?> system) {
 
     /** Omits the events that were erased after the chain got their pages. */
     private void writeHistory(BackupWriter writer, IndexedGroup group) throws IOException {
-        Optional<OfflinePurge> purge = SliceOwners.typeOf(group.header().group().value())
-                .flatMap(type -> ServiceLoader.load(EntityLayoutReader.class, EntityLayoutReader.class.getClassLoader())
-                        .findFirst()
-                        .flatMap(entities -> entities.addressingOf(type)))
-                .map(entities -> new OfflinePurge(system, entities));
+        Optional<OfflinePurge> purge = addressingOf(group.header()).map(entities -> new OfflinePurge(system, entities));
         if (purge.isPresent()) {
             group.readHistory(purge.get()::findErasures);
         }
         group.readHistory(page ->
                 writer.history(group.header(), purge.isPresent() ? purge.get().apply(page) : page, SectionBase.NONE));
+    }
+
+    private static Optional<EntityAddressing> addressingOf(GroupSectionHeader header) {
+        Optional<EntityLayoutReader> entities = ServiceLoader.load(
+                        EntityLayoutReader.class, EntityLayoutReader.class.getClassLoader())
+                .findFirst();
+        if (SharedLog.mayBeLog(header.group()) && header.configuration().version() >= ProtocolVersion.SEVENTH) {
+            return entities.map(reader -> new SharedAddressing(
+                    part -> reader.addressingOf(SliceOwners.typeOf(part).orElse("unknown"))
+                            .orElseThrow()));
+        }
+        return SliceOwners.typeOf(header.group().value())
+                .flatMap(type -> entities.flatMap(reader -> reader.addressingOf(type)));
     }
 
     private void warn(Set<GroupId> groups, UnusableBackupException damage) {

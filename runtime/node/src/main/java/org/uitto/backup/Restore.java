@@ -15,11 +15,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.ConfigurationException;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.BackupSettings;
@@ -27,6 +31,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.store.DataAtRest;
+import org.uitto.log.store.internal.SharedLogRecords;
 import org.uitto.platform.Platform;
 import org.uitto.settings.DatabaseSettings;
 import org.uitto.settings.NodeConfig;
@@ -55,7 +60,7 @@ public final class Restore {
         this.node = node;
         this.backup = backup;
         this.choice = choice;
-        choice.requireFirstGroups(backup.summaries().get(backup.summaries().size() - 1));
+        choice.requireFirstGroups(backup.last());
         choice.requireComplete(backup);
         SortedMap<NodeId, Member> members = members(node.getObject("uitto.members"));
         String name = node.getString("uitto.node");
@@ -190,12 +195,35 @@ public final class Restore {
                                 "The backups " + backup.files() + " lack the base of " + group + "."));
                 writeGroup(system, found).ifPresent(manifest -> manifests.put(group, manifest));
             }
+            for (GroupId group : groups) {
+                recordIfShared(system, group);
+            }
             if (!manifests.isEmpty()) {
                 new SnapshotFileRestore(files.get()).restore(index, self, manifests);
             }
         } catch (IllegalStateException | CompletionException | StoreException | ConfigurationException e) {
             throw new UnusableBackupException("Cannot write the data of node " + self + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Keeps this node from starting an empty group for a type of a shared log, whatever its settings and its release are. */
+    private void recordIfShared(ActorSystem<?> system, GroupId group) {
+        List<String> parts = backup.last().parts().get(group.value());
+        if (parts != null) {
+            write(system, group, done -> SharedLogRecords.setListed(self, group, true, done));
+            parts.stream()
+                    .map(GroupId::new)
+                    .forEach(part -> write(system, part, done -> SharedLogRecords.mark(self, part, done)));
+        }
+    }
+
+    private static void write(
+            ActorSystem<?> system,
+            GroupId group,
+            Function<CompletableFuture<Void>, org.apache.pekko.actor.Props> writer) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        ((ExtendedActorSystem) Adapter.toClassic(system)).systemActorOf(writer.apply(done), "uitto-restore-" + group);
+        Platform.of(system).join(done);
     }
 
     /** Checks for existing data before anything is written, because it may belong to a running node. */

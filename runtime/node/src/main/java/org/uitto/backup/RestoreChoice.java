@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.Member;
@@ -57,8 +58,10 @@ public record RestoreChoice(
         List<String> outdated = backup.newest().stream()
                 .map(GroupBackup::name)
                 .filter(backup.missing()::contains)
+                .map(backup.last()::describe)
                 .toList();
         List<String> absent = backup.missing().stream()
+                .map(backup.last()::describe)
                 .filter(name -> !outdated.contains(name))
                 .toList();
         String alternative = "an earlier backup";
@@ -104,7 +107,7 @@ public record RestoreChoice(
                 .forEach(group -> former.addAll(group.voters()));
         Map<String, SortedMap<NodeId, Member>> found = new TreeMap<>();
         for (GroupBackup group : backup.newest()) {
-            Set<String> requested = members.getOrDefault(group.name(), members.getOrDefault(ALL, Set.of()));
+            Set<String> requested = requestedFor(group.name(), backup.last());
             if (requested.isEmpty() && !group.voters().equals(former)) {
                 throw new UnusableBackupException(
                         group.name() + " had the members " + new TreeSet<>(group.voters()) + ", not all of " + former
@@ -124,5 +127,21 @@ public record RestoreChoice(
             found.put(group.name(), own);
         }
         return found;
+    }
+
+    /** The members of a type in a shared log are those of the log. */
+    private Set<String> requestedFor(String group, BackupSummary backup) throws UnusableBackupException {
+        List<Set<String>> named = Stream.concat(
+                        Stream.of(group), backup.parts().getOrDefault(group, List.of()).stream())
+                .filter(members::containsKey)
+                .map(members::get)
+                .distinct()
+                .toList();
+        if (named.size() > 1) {
+            throw new UnusableBackupException("The types of the shared log " + backup.describe(group)
+                    + " have the same members, but different ones are requested. Name the log alone: --members " + group
+                    + "=NODE,...");
+        }
+        return named.isEmpty() ? members.getOrDefault(ALL, Set.of()) : named.get(0);
     }
 }

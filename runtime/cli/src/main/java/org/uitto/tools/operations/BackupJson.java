@@ -43,7 +43,9 @@ final class BackupJson {
     }
 
     private static List<JsonLine> groups(BackupSummary summary) {
-        return summary.groups().stream().map(BackupJson::group).toList();
+        return summary.groups().stream()
+                .map(group -> group(group).put("parts", summary.parts().getOrDefault(group.name(), List.of())))
+                .toList();
     }
 
     private static JsonLine group(GroupBackup group) {

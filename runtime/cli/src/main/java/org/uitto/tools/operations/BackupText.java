@@ -74,7 +74,7 @@ final class BackupText {
                         + (summary.groups().stream().map(GroupBackup::name).anyMatch(summary.missing()::contains)
                                 ? "a current copy of "
                                 : "")
-                        + summary.missing() + ".");
+                        + summary.missing().stream().map(summary::describe).toList() + ".");
     }
 
     /** Prints the contents of a backup and of its base backups. */
@@ -89,7 +89,7 @@ final class BackupText {
                                     .map(before -> ", incremental to " + before.fileName())
                                     .orElse(""));
             for (GroupBackup group : summary.groups()) {
-                out.println("  " + group.name() + ": up to entry "
+                out.println("  " + summary.describe(group.name()) + ": up to entry "
                         + group.last().index() + " of nodes " + new TreeSet<>(group.voters()) + "; "
                         + group.after()
                                 .map(after -> "incremental after entry " + after.index() + ", ")

@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.recovery.Recovery;
@@ -56,7 +57,7 @@ public final class RecoverCommand extends ClusterCommand {
                         .map(GroupId::value)
                         .forEach(groups::add);
             } else {
-                groups.add(ArgumentTypes.group(group).value());
+                groups.add(logOrGroup(raft));
             }
             if (groups.isEmpty()) {
                 printError("No node responds at any of " + raft.operations().contacts()
@@ -72,7 +73,8 @@ public final class RecoverCommand extends ClusterCommand {
         List<NodeId> named = lost == null ? List.of() : lost;
         List<RecoveryPlan> plans = (group.equals("all")
                         ? recovery.planAll(groups, named, cluster.timeout())
-                        : recovery.plan(group, named, cluster.timeout()).thenApply(List::of))
+                        : recovery.plan(groups.iterator().next(), named, cluster.timeout())
+                                .thenApply(List::of))
                 .toCompletableFuture()
                 .join();
         if (!format.isJson()) {
@@ -120,5 +122,18 @@ public final class RecoverCommand extends ClusterCommand {
 
     private void printJson(RecoveryPlan plan, String result, String reason) {
         printJson(() -> RecoveryJson.of(plan, result, reason));
+    }
+
+    /** A type in a shared log is recovered with that log. */
+    private String logOrGroup(Raft raft) {
+        String name = ArgumentTypes.group(group).value();
+        return SliceOwners.typeOf(name).isEmpty()
+                ? name
+                : ClusterView.query(raft, cluster.timeout()).replicas().stream()
+                        .filter(replica -> replica.status().parts().stream()
+                                .anyMatch(part -> part.isInLog() && part.group().equals(name)))
+                        .map(replica -> replica.group().value())
+                        .findFirst()
+                        .orElse(name);
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.internal.admin;
 
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
@@ -9,6 +10,16 @@ public final class LeadershipEligibility {
     private static final int MAX_UNAPPLIED_ENTRIES = 10_000;
 
     private LeadershipEligibility() {}
+
+    /** @param group that of the replica, or one of its parts if it is a shared log. The replica must run that part, and must not be loading another */
+    public static boolean canLead(ReplicaStatus replica, String group) {
+        return canLead(replica)
+                && replica.parts().stream().noneMatch(part -> part.state() == PartStatus.State.STARTING)
+                && (replica.group().group().value().equals(group)
+                        || replica.parts().stream()
+                                .anyMatch(part ->
+                                        part.group().equals(group) && part.state() == PartStatus.State.RUNNING));
+    }
 
     public static boolean canLead(ReplicaStatus replica) {
         GroupStatus own = replica.group();

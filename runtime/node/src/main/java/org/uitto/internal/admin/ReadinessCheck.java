@@ -242,11 +242,14 @@ public record ReadinessCheck(
 
     /** Returns whether {@code view} takes over the queries of a peer's view. Another version does, unless the replica serves a further one. */
     private static boolean succeeds(ViewStatus view, ViewStatus ofPeer, List<ViewStatus> own) {
-        return ofPeer.name().equals(view.name())
+        return isSameView(ofPeer, view)
                 && (ofPeer.version() == view.version()
-                        || own.stream()
-                                .noneMatch(
-                                        each -> each.isServed() && each.name().equals(view.name())));
+                        || own.stream().noneMatch(each -> each.isServed() && isSameView(each, view)));
+    }
+
+    /** The types of a shared log may have views of the same name. */
+    static boolean isSameView(ViewStatus first, ViewStatus second) {
+        return first.entityType().equals(second.entityType()) && first.name().equals(second.name());
     }
 
     private Optional<String> contactOf(GroupStatus own, NodeId member) {

@@ -100,10 +100,11 @@ public final class ViewLossCheck implements RoleObserver {
                         if (awaited.isPresent() && !hasLogged) {
                             hasLogged = true;
                             LOG.info(
-                                    "The membership change of group {} waits until one of {} serves view {}",
+                                    "The membership change of group {} waits until one of {} serves view {} of {}",
                                     group,
                                     configuration.target(),
-                                    awaited.get().name());
+                                    awaited.get().name(),
+                                    awaited.get().entityType());
                         }
                         hasPassed = awaited.isEmpty();
                         isPolling = false;
@@ -121,7 +122,7 @@ public final class ViewLossCheck implements RoleObserver {
                     continue;
                 }
                 List<ViewStatus> same = status.views().stream()
-                        .filter(view -> view.name().equals(served.name())
+                        .filter(view -> ReadinessCheck.isSameView(view, served)
                                 && view.version() == served.version()
                                 && view.problem().isEmpty())
                         .toList();

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.log.GroupId;
 import org.uitto.node.ReplicaAddress;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
@@ -96,6 +98,29 @@ public record Census(SortedMap<String, NodeCensus> nodes) {
         SortedSet<GroupId> stored = union(NodeCensus::stored);
         stored.removeIf(group -> running.contains(SliceOwners.firstGroupOf(group)));
         return stored;
+    }
+
+    /** Returns the parts that any replica of each shared log reports, sorted by name. */
+    public SortedMap<GroupId, List<String>> parts() {
+        SortedMap<GroupId, SortedSet<String>> found = new TreeMap<>();
+        responsive().stream()
+                .flatMap(node -> node.statuses().stream())
+                .forEach(status -> status.parts().stream()
+                        .filter(PartStatus::isInLog)
+                        .forEach(part -> found.computeIfAbsent(status.group().group(), log -> new TreeSet<>())
+                                .add(part.group())));
+        SortedMap<GroupId, List<String>> byLog = new TreeMap<>();
+        found.forEach((log, parts) -> byLog.put(log, List.copyOf(parts)));
+        return byLog;
+    }
+
+    /** Returns the Raft group that has the data of {@code group}: a shared log, or else itself. */
+    public GroupId resolve(GroupId group) {
+        return parts().entrySet().stream()
+                .filter(log -> log.getValue().contains(group.value()))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(group);
     }
 
     /** Returns the leader of {@code group} with the highest term. */

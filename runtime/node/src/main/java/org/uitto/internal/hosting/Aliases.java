@@ -7,15 +7,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.uitto.log.GroupId;
+import org.uitto.replicated.internal.shared.LogCommand;
 
-/**
- * The group names that this process knows to be parts of shared logs. A part never leaves its log under the same name while the type is in use, so they are never forgotten.
- * Thread-safe.
- */
+/** The group names that this process knows to be parts of shared logs. Only a retirement removes one. Thread-safe. */
 public final class Aliases {
     private final Map<GroupId, GroupId> logs = new ConcurrentHashMap<>();
     private final List<BiConsumer<GroupId, GroupId>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<GroupId>> removalListeners = new CopyOnWriteArrayList<>();
 
     /** Returns the group of the log that has {@code group} as a part, if one is known. */
     public Optional<GroupId> logOf(GroupId group) {
@@ -35,6 +35,25 @@ public final class Aliases {
         if (logs.putIfAbsent(part, log) == null) {
             listeners.forEach(listener -> listener.accept(part, log));
         }
+    }
+
+    /** Takes the catalog of a log. */
+    void update(GroupId log, LogCommand.PartNames catalog) {
+        catalog.parts().forEach(part -> add(new GroupId(part), log));
+        catalog.retired().forEach(part -> remove(new GroupId(part), log));
+    }
+
+    void remove(GroupId part, GroupId log) {
+        if (logs.remove(part, log)) {
+            removalListeners.forEach(listener -> listener.accept(part));
+        }
+    }
+
+    
+
+    /** Reports each later removal. {@code listener} must not block. */
+    void subscribeToRemovals(Consumer<GroupId> listener) {
+        removalListeners.add(listener);
     }
 
     /** Reports each later alias, with its log. {@code listener} must not block. */

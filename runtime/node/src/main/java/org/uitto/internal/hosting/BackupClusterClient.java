@@ -33,6 +33,7 @@ import org.uitto.backup.internal.source.BackupSource;
 import org.uitto.backup.internal.source.LogTail;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.CatalogQuery;
 import org.uitto.internal.census.Census;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.NodeCensus;
@@ -52,6 +53,7 @@ import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.session.CommandTimestampReader;
+import org.uitto.replicated.internal.shared.LogCommand;
 import org.uitto.role.GroupStatus;
 
 /** Gives backups and recoveries access to the cluster. */
@@ -64,6 +66,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     private final RegistryClient nodes;
 
     private final Relays relays;
+    private final Function<GroupId, ActorRef<Object>> proxies;
     private final Function<GroupId, KnownAddresses> contacts;
 
     /** The member addresses of each group, from the latest status replies. */
@@ -90,6 +93,7 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
         this.adminClient = adminClient;
         this.nodes = nodes;
         this.contacts = contacts;
+        this.proxies = proxies;
 
         this.relays = new RelayClient(system, proxies, settings.proxy().giveUpAfter());
     }
@@ -97,6 +101,12 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     @Override
     public Optional<Relays> relays() {
         return Optional.of(relays);
+    }
+
+    @Override
+    public CompletionStage<Optional<List<String>>> partsOf(GroupId group) {
+        return CatalogQuery.read(system, proxies.apply(group), settings.proxy().giveUpAfter())
+                .thenApply(catalog -> catalog.map(LogCommand.PartNames::parts));
     }
 
     @Override

@@ -79,8 +79,7 @@ final class CatalogReads {
                         request::apply,
                         TIMEOUT,
                         environment.system().scheduler()))
-                .thenAccept(names ->
-                        names.parts().forEach(part -> proxies.aliases().add(new GroupId(part), log)))
+                .thenAccept(names -> proxies.aliases().update(log, names))
                 .toCompletableFuture();
     }
 }

@@ -126,10 +126,17 @@ final class HostedGroups {
     synchronized void alias(GroupId part, GroupId log) {
         ActorRef<Object> forwarder = forwarders.get(part);
         if (forwarder == null) {
-            forwarders.put(part, environment.spawnService(ReplicaForwarder.ofPart(log), Members.gateName(part)));
+            forwarders.put(
+                    part, environment.spawnService(ReplicaForwarder.ofPart(log, onDemand), Members.gateName(part)));
         } else {
             forwarder.tell(new ReplicaForwarder.SwitchToLog(log));
         }
+    }
+
+    /** Ends an {@link #alias}. */
+    synchronized void removeAlias(GroupId part) {
+        Optional.ofNullable(forwarders.get(part))
+                .ifPresent(forwarder -> forwarder.tell(new ReplicaForwarder.SwitchToLog(null)));
     }
 
     /**

@@ -10,6 +10,7 @@ import org.uitto.log.LogMutation;
 import org.uitto.log.internal.Tombstone;
 import org.uitto.log.store.LogMutations;
 import org.uitto.log.store.internal.LogJournalActor;
+import org.uitto.log.store.internal.PartMarker;
 
 /** Finds out whether the journal has events of a persistence id, and stops. */
 final class JournalProbe extends LogJournalActor {
@@ -39,7 +40,7 @@ final class JournalProbe extends LogJournalActor {
         return Props.create(JournalProbe.class, () -> new JournalProbe(persistenceId, false, result));
     }
 
-    /** Like {@link #props}, but a log that has no entries, or only a completed {@link Tombstone}, counts as deleted. */
+    /** Like {@link #props}, but a log without entries, or with only a completed {@link Tombstone} or a {@link PartMarker}, counts as deleted. */
     static Props ofEntries(String logId, CompletableFuture<Contents> result) {
         return Props.create(JournalProbe.class, () -> new JournalProbe(logId, true, result));
     }
@@ -63,6 +64,9 @@ final class JournalProbe extends LogJournalActor {
     }
 
     private void onEvent(Object event) {
+        if (needsEntries && event instanceof PartMarker) {
+            return;
+        }
         eventCount++;
         if (!needsEntries || eventCount == MAX_EVENTS || !(event instanceof LogMutations log)) {
             hasEvents = true;

@@ -81,12 +81,17 @@ public final class LocalReplicaRunner {
             placement.onChange(part);
         }));
         node.ifPresent(self -> environment.spawnService(proxies.lookup().behavior(), TypePlaces.ACTOR));
+        node.ifPresent(self -> proxies.aliases().subscribeToRemovals(part -> {
+            hosted.removeAlias(part);
+            placement.onChange(part);
+        }));
         this.names = new ClusterNameCheck(environment, admin.census());
         node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
         this.factory = node.map(self -> new ReplicaFactory(
                 environment, admin, names, hosted, supervisor, events, proxies, placement, listener));
         this.services = node.map(self -> new NodeServices(environment, hosted, events, this::whileStopped));
-        this.retirement = factory.map(replicas -> new RetirementAgent(environment, replicas::prepareData));
+        this.retirement =
+                factory.map(replicas -> new RetirementAgent(environment, proxies.aliases(), replicas::prepareData));
         retirement.ifPresent(agent -> environment.spawnService(agent.behavior(), RetirementMessage.ACTOR));
         this.storedGroups = factory.map(
                 replicas -> new StoredGroupDirectory(environment, node.orElseThrow(), hosted, replicas::prepareData));
@@ -127,6 +132,11 @@ public final class LocalReplicaRunner {
     void prepare() {
         factory.orElseThrow().prepareData();
         environment.registry().open(props -> environment.spawn(props, "uitto-registry"));
+    }
+
+    /** Records that the application runs an entity type, wherever that lives; see {@link RetirementAgent#onStart}. */
+    void onHosted(GroupId type) {
+        retirement.ifPresent(agent -> agent.onStart(type));
     }
 
     /** Reserves the group name of a shared log. */

@@ -72,6 +72,12 @@ final class LocalSharedLogs {
         return listed().contains(log);
     }
 
+    /** Returns whether this node's replica of {@code log} has applied the retirement of {@code part}. */
+    boolean hasRetired(GroupId log, GroupId part) {
+        SharedLog local = started.get(log);
+        return local != null && local.isRetired(part.value());
+    }
+
     boolean isStarted(GroupId log) {
         return started.containsKey(log);
     }
@@ -80,9 +86,7 @@ final class LocalSharedLogs {
     SharedLog start(GroupId group) {
         SharedLog log = started.get(group);
         if (log == null) {
-            log = new SharedLog(
-                    new SharedAddressing(anyType::addressingOf),
-                    parts -> parts.forEach(part -> aliases.add(new GroupId(part), group)));
+            log = new SharedLog(new SharedAddressing(anyType::addressingOf), catalog -> aliases.update(group, catalog));
 
             log.attach(
                     Transact.KEYS_PART,

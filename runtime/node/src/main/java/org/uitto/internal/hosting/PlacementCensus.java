@@ -23,7 +23,7 @@ import org.uitto.role.GroupStatus;
  */
 record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
     static boolean isLog(GroupId group) {
-        return group.value().startsWith(SharedLog.PREFIX);
+        return SharedLog.mayBeLog(group);
     }
 
     /** Returns the logs that a node runs or stores. */

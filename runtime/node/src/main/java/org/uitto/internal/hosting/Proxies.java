@@ -36,6 +36,10 @@ public final class Proxies {
     public Proxies(NodeEnvironment environment, AdminClient adminClient) {
         aliases.subscribe((part, log) ->
                 Optional.ofNullable(proxies.get(part)).ifPresent(proxy -> proxy.tell(new ProxyInput.Aliased(log))));
+        aliases.subscribeToRemovals(part -> {
+            proxies.remove(part);
+            parts.remove(part);
+        });
         this.environment = environment;
         this.lookup = new TypeLookup(
                 environment, adminClient, aliases, group -> contactsOf(group).all());

@@ -1,6 +1,7 @@
 package org.uitto.internal.hosting;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -8,11 +9,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.backup.internal.Relays;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
+import org.uitto.replicated.internal.shared.SharedLog;
 
 /** Reaches the relays of groups through their proxies. */
 record RelayClient(ActorSystem<?> system, Function<GroupId, ActorRef<Object>> proxies, Duration timeout)
@@ -23,7 +27,12 @@ record RelayClient(ActorSystem<?> system, Function<GroupId, ActorRef<Object>> pr
                         group,
                         replyTo -> new ReadOnlyRequest(
                                 Consistency.linearizable(), new MessageCommand.GetStatus(0, replyTo)))
-                .thenApply(MessageStatus::hasEverSent);
+                .thenApply(MessageStatus::hasEverSent)
+                // A shared log has no status of its own. It counts as a sender, because a suspended part cannot tell.
+                .exceptionallyCompose(failure -> SharedLog.mayBeLog(group)
+                                && StageFailures.causeOf(failure) instanceof ReplicationException.Rejected
+                        ? CompletableFuture.completedFuture(true)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     @Override

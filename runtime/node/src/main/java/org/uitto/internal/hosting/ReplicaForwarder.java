@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -27,8 +28,8 @@ final class ReplicaForwarder extends AbstractBehavior<Object> {
     /** Switches forwarding to {@code replica}. */
     record SwitchTo(ActorRef<ReplicaInput> replica) implements NoSerializationVerificationNeeded {}
 
-    /** Reports that the group is a part of a shared log. */
-    record SwitchToLog(GroupId log) implements NoSerializationVerificationNeeded {}
+    /** Reports that the group is a part of a shared log or, with null, that it was retired from one. */
+    record SwitchToLog(@Nullable GroupId log) implements NoSerializationVerificationNeeded {}
 
     private final Consumer<ActorPath> onDemand;
     private ActorPath replica;
@@ -49,9 +50,13 @@ final class ReplicaForwarder extends AbstractBehavior<Object> {
     }
 
     /** Creates the behavior for a part of a shared log, which refers proxies to that log. */
-    static Behavior<Object> ofPart(GroupId log) {
+    static Behavior<Object> ofPart(@Nullable GroupId log, Consumer<ActorPath> onDemand) {
         return Behaviors.receiveMessage(message -> {
-            if (message instanceof GetLeader request) {
+            if (message instanceof SwitchToLog next) {
+                return ofPart(next.log(), onDemand);
+            } else if (log == null) {
+                return message instanceof SwitchTo next ? create(next.replica(), onDemand) : Behaviors.same();
+            } else if (message instanceof GetLeader request) {
                 request.replyTo().tell(new ProxyInput.Aliased(log));
             } else if (message instanceof ReplicaInput.ReadBatch batch) {
                 batch.proxy().tell(new ProxyInput.Aliased(log));
@@ -67,7 +72,7 @@ final class ReplicaForwarder extends AbstractBehavior<Object> {
                     replica = switchTo.replica().path();
                     return this;
                 })
-                .onMessage(SwitchToLog.class, switchTo -> ofPart(switchTo.log()))
+                .onMessage(SwitchToLog.class, switchTo -> ofPart(switchTo.log(), onDemand))
                 .onMessage(GetLeader.class, request -> {
                     onDemand.accept(replica.child(PeerTransport.RAFT));
                     return forward(replica, request);

@@ -17,6 +17,8 @@ import org.uitto.internal.settings.StoredGroups;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.store.LogStore;
+import org.uitto.log.store.internal.SharedLogRecords;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.store.internal.LocalStoreFiles;
 import org.uitto.store.internal.StoreSettings;
 
@@ -65,6 +67,9 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
     CompletionStage<List<GroupId>> delete(GroupId name) {
         return find(name)
                 .thenCompose(groups -> delete(StoredGroups.layoutId(name.value(), self.value()))
+                        .thenCompose(done -> SharedLog.mayBeLog(name)
+                                ? this.<Void>run(unlisted -> SharedLogRecords.setListed(self, name, false, unlisted))
+                                : completedFuture(done))
                         .thenCompose(done -> inTurn(groups, this::deleteGroup))
                         .thenCompose(done -> ReplicaDeletion.scrubJournal(environment))
                         .thenApply(done -> {

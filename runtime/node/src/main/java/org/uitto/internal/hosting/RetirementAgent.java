@@ -28,6 +28,7 @@ final class RetirementAgent {
     private final NodeEnvironment environment;
     private final NodeId self;
     private final Runnable prepareData;
+    private final Aliases aliases;
     private final RetiredData data;
 
     // The fields below are guarded by this object's lock.
@@ -37,7 +38,8 @@ final class RetirementAgent {
     private final Map<GroupId, CompletableFuture<List<GroupId>>> deletions = new HashMap<>();
 
     /** @param prepareData opens the persistence plugins, unless a replica has done that */
-    RetirementAgent(NodeEnvironment environment, Runnable prepareData) {
+    RetirementAgent(NodeEnvironment environment, Aliases aliases, Runnable prepareData) {
+        this.aliases = aliases;
         this.environment = environment;
         this.self = environment.settings().node().orElseThrow();
         this.prepareData = prepareData;
@@ -102,7 +104,13 @@ final class RetirementAgent {
             return failedFuture(new IllegalStateException(
                     "it has hosted " + name + " since its process started. Restart it with a release without that"));
         } else if (step == Step.LIST) {
-            return data.find(name);
+            return data.find(name)
+                    .thenApply(found -> found.isEmpty() && aliases.logOf(name).isPresent() ? List.of(name) : found);
+        } else if (step == Step.UNMARK) {
+            // A node that is no member of the log has not applied the retirement.
+            aliases.all().keySet().stream()
+                    .filter(part -> part.equals(name) || aliases.resolve(part).equals(name))
+                    .forEach(part -> aliases.remove(part, aliases.resolve(part)));
         }
         CompletableFuture<List<GroupId>> result = deletions
                 .getOrDefault(name, CompletableFuture.completedFuture(List.of()))

@@ -14,9 +14,10 @@ import org.apache.pekko.persistence.RecoveryCompleted;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.store.internal.LogJournalActor;
+import org.uitto.log.store.internal.SharedLogRecords;
 
 /** Persists the names of the shared logs that this node must read before it creates an entity type. Restarts after a failure of the journal. */
-public final class SharedLogList extends LogJournalActor {
+final class SharedLogList extends LogJournalActor {
     /** Requests that the list have a log. */
     record Add(GroupId log) implements NoSerializationVerificationNeeded, DeadLetterSuppression {}
 
@@ -36,20 +37,15 @@ public final class SharedLogList extends LogJournalActor {
                 BackoffOpts.onStop(store, "store", Duration.ofSeconds(1), Duration.ofSeconds(30), 0));
     }
 
-    /** Returns the persistence id. Each event is the group name of a log, as a string. */
-    public static String persistenceId(NodeId node) {
-        return "uitto/cluster/shared-logs/" + node;
-    }
-
     @Override
     public String persistenceId() {
-        return persistenceId(node);
+        return SharedLogRecords.listId(node);
     }
 
     @Override
     public Receive createReceiveRecover() {
         return receiveBuilder()
-                .match(String.class, name -> logs.add(new GroupId(name)))
+                .match(String.class, event -> SharedLogRecords.apply(event, logs))
                 .match(RecoveryCompleted.class, completed -> report())
                 .build();
     }

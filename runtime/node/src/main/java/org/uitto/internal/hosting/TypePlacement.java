@@ -3,6 +3,7 @@ package org.uitto.internal.hosting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -27,6 +29,7 @@ import org.uitto.internal.census.NodeCensus;
 import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.log.store.internal.SharedLogRecords;
 
 /**
  * Finds out where each entity type of this node lives, and runs it there: in its own groups, or in a shared log. The settings decide only for a type that no node has; see
@@ -57,6 +60,10 @@ public final class TypePlacement {
         final long sinceNanos;
         volatile Phase phase;
         boolean isAttached;
+
+        /** Why its configured log cannot take it; null if it may. */
+        volatile @Nullable String refusal;
+
         String warning = "";
 
         Placed(HostedType type, int number, long sinceNanos) {
@@ -86,6 +93,12 @@ public final class TypePlacement {
 
     private final Map<GroupId, Long> startDelaysNanos = new ConcurrentSkipListMap<>();
 
+    /** Held while an own group is started or stopped, so that none starts after its type has turned out to be a part. */
+    private final Object ownGroupsLock = new Object();
+
+    /** The parts whose own groups this process has stopped. */
+    private final Set<GroupId> closed = new HashSet<>();
+
     private final Set<Placed> pending = new LinkedHashSet<>();
 
     /** The logs that the last census has shown. */
@@ -106,14 +119,17 @@ public final class TypePlacement {
 
     /** Runs a type. Without a configured log, its own groups start before this method returns. A repeated call starts those that were stopped. */
     public void host(HostedType type) {
+        hosting.onHosted(new GroupId(type.group()));
         type.configuredLog().map(GroupId::new).ifPresent(hosting::requireNoActorNamed);
         Placed placed = new Placed(type, catalogs.nextTypeNumber(), environment.nanoTime());
         Placed earlier = types.putIfAbsent(placed.group(), placed);
         Phase phase = (earlier == null ? placed : earlier).phase;
         try {
-            if ((phase == Phase.UNCONFIRMED || phase == Phase.OWN)
-                    && aliases.logOf(type.group()).isEmpty()) {
-                type.startOwnGroups();
+            synchronized (ownGroupsLock) {
+                if ((phase == Phase.UNCONFIRMED || phase == Phase.OWN)
+                        && aliases.logOf(type.group()).isEmpty()) {
+                    type.startOwnGroups();
+                }
             }
         } finally {
             if (earlier == null) {
@@ -135,7 +151,10 @@ public final class TypePlacement {
                             }),
                             "uitto-placement",
                             DispatcherSelector.blocking()));
-            execute(() -> logs = new LocalSharedLogs(environment, hosting, aliases, first, this::execute));
+            execute(() -> {
+                logs = new LocalSharedLogs(environment, hosting, aliases, first, this::execute);
+                aliases.all().keySet().forEach(this::closeOwnGroup);
+            });
         }
     }
 
@@ -172,7 +191,7 @@ public final class TypePlacement {
         return Objects.requireNonNull(logs);
     }
 
-    /** Called for each new alias and each new type. A part starts at once, so that no request finds it suspended in between. */
+    /** Called for each change of an alias and each new type. A part starts at once, so that no request finds it suspended in between. */
     void onChange(GroupId part) {
         Placed placed = types.get(part);
         LocalSharedLogs local = logs;
@@ -182,6 +201,37 @@ public final class TypePlacement {
                     .ifPresent(log -> Objects.requireNonNull(local).attachIfStarted(placed.type, log));
             execute(() -> pending.add(placed));
         }
+        execute(() -> closeOwnGroup(part));
+    }
+
+    /** Stops a part's own group, which only the settings have started and is still empty, and then writes the {@link PartMarker}. */
+    private void closeOwnGroup(GroupId part) {
+        if (aliases.logOf(part).isEmpty()) {
+            closed.remove(part);
+        } else if (closed.add(part)) {
+            synchronized (ownGroupsLock) {
+                var unused = hosting.stop(part).thenRun(() -> execute(() -> writeMarker(part)));
+            }
+        }
+    }
+
+    private void writeMarker(GroupId part) {
+        if (!closed.contains(part)) {
+            return; // It has been retired.
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        environment.spawn(
+                SharedLogRecords.mark(environment.settings().node().orElseThrow(), part, done),
+                "uitto-part-marker-" + environment.nextIncarnation());
+        var unused = done.exceptionally(failure -> {
+            environment
+                    .log()
+                    .warn(
+                            "Cannot record in the journal that {} is in a shared log, so release 0.6 would start it empty. The next start tries again: {}",
+                            part,
+                            failure.getMessage());
+            return null;
+        });
     }
 
     /** Returns for how long the search for a type has delayed the start of a log; 0 for any other group. */
@@ -208,8 +258,11 @@ public final class TypePlacement {
     /** Returns why this node is not ready. A new type that waits for other nodes is no reason, because a rolling update must continue. */
     public List<String> obstacles() {
         return types.values().stream()
-                .filter(placed -> placed.phase == Phase.READING || placed.phase == Phase.SEARCHING)
-                .map(placed -> placed.group() + ": the node is still looking for its data.")
+                .filter(placed -> placed.phase == Phase.READING
+                        || placed.phase == Phase.SEARCHING
+                        || (placed.phase == Phase.NEW && placed.refusal != null))
+                .map(placed -> placed.group() + ": "
+                        + Objects.requireNonNullElse(placed.refusal, "the node is still looking for its data") + ".")
                 .toList();
     }
 
@@ -285,8 +338,7 @@ public final class TypePlacement {
             if (!placed.type.configuredLog().equals(Optional.of(log.value()))) {
                 environment.log().info("{} stays in {}, whatever uitto.entities.shared-log is", placed.group(), log);
             }
-            var unused =
-                    hosting.stop(placed.group()); // A group that was started because of the settings is still empty.
+
             logs().attach(placed.type, log);
             placed.phase = Phase.SHARED;
             lookup.setWaiting(placed.group(), Optional.empty());
@@ -415,7 +467,12 @@ public final class TypePlacement {
     /** Takes this node's steps towards running a new type in its log, and returns what they wait for. */
     private Optional<String> prepare(Placed placed, PlacementCensus found, Set<GroupId> existing) {
         GroupId log = placed.log();
-        if (placed.isAttached) {
+        if (logs().hasRetired(log, placed.group())) {
+            placed.refusal = "it was retired from " + log
+                    + ", which does not take a name twice. Rename the type, or give it another log or \"none\" in uitto.entities.shared-log-by-type";
+            logs().detach(placed.type, Optional.empty());
+            return Optional.of(placed.refusal);
+        } else if (placed.isAttached) {
             return unread(placed, existing);
         }
         Optional<String> obstacle = logs().isStarted(log)
@@ -454,7 +511,7 @@ public final class TypePlacement {
         String text =
                 placed.group() + " is not added to " + placed.log() + " yet, so its commands wait: " + reason + ".";
         lookup.setWaiting(placed.group(), Optional.of(text));
-        if (environment.nanoTime() - placed.sinceNanos >= WARNING_DELAY.toNanos() && !reason.equals(placed.warning)) {
+        if ((placed.refusal != null || environment.nanoTime() - placed.sinceNanos >= WARNING_DELAY.toNanos()) && !reason.equals(placed.warning)) {
             placed.warning = reason;
             environment.log().warn("{}", text);
         }

@@ -11,6 +11,7 @@ import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.GroupStatus;
 
 /** The decisions of a {@link NodeRetirement} that follow from a census. */
@@ -67,7 +68,7 @@ final class NodeRetirementRules {
 
     static boolean mayHaveEntities(NodeCensus node) {
         return node.groups(GroupCopy::mayHaveData).stream()
-                .anyMatch(group -> SliceOwners.typeOf(group.value()).isPresent());
+                .anyMatch(group -> SliceOwners.typeOf(group.value()).isPresent() || SharedLog.mayBeLog(group));
     }
 
     /** Returns whether a retiring node has yet to delete data. One of release 0.5 keeps that of its single actors. */

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -30,14 +32,18 @@ import org.uitto.internal.retirement.RetirementMessage.Retire;
 import org.uitto.internal.retirement.RetirementMessage.Step;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.ErasureStatus;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.Retirement;
 import org.uitto.replicated.internal.messaging.MessageCommand.ForgetPeer;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
 
 /**
  * Retires an entity type or an actor. All nodes delete its data before any group forgets it, so that an erasure never counts as complete while
  * that data has a copy of a message. Each step is idempotent.
  *
+ * @param purges queries the progress of an erasure by its group and its id
  * @param name that of the actor, or of the first group of the type
  * @param timeout the timeout of each request
  */
@@ -46,9 +52,13 @@ public record RetirementOperation(
         RegistryClient registry,
         LeaderSearch search,
         Function<GroupId, ActorRef<Object>> proxies,
+        BiFunction<GroupId, String, CompletionStage<ErasureStatus>> purges,
         GroupId name,
         Duration timeout) {
     private static final Retry WHILE_STARTING = new Retry(Duration.ofMillis(100), Duration.ofSeconds(2));
+
+    /** A group or a part that may have messages for what is retired, with its Raft group. */
+    private record Peer(GroupId name, GroupId log) {}
 
     public RetirementOperation {
         if (!SliceOwners.firstGroupOf(name).equals(name)) {
@@ -64,15 +74,21 @@ public record RetirementOperation(
     }
 
     private CompletionStage<Retirement> plan(Census cluster) {
-        return inNodes(cluster, Step.LIST)
+        return parts().requireRunningLogs(cluster)
+                .thenCompose(checked -> inNodes(cluster, Step.LIST))
                 .thenCompose(stored -> inGroups(cluster, false).thenApply(waiting -> new Retirement(stored, waiting)));
+    }
+
+    private PartRetirement parts() {
+        return new PartRetirement(system, search, proxies, purges, name, timeout);
     }
 
     /** Returns what was deleted. */
     public CompletionStage<Retirement> run() {
         return survey().thenCompose(cluster -> plan(cluster)
                 .thenCompose(accepted -> inNodes(cluster, Step.MARK))
-                .thenCompose(marked -> inNodes(cluster, Step.DELETE))
+                .thenCompose(marked -> parts().run(cluster))
+                .thenCompose(purged -> inNodes(cluster, Step.DELETE))
                 .thenCompose(deleted -> forget(cluster, new TreeMap<>())
                         .thenCompose(discarded -> inNodes(cluster, Step.UNMARK)
                                 .thenApply(unmarked -> new Retirement(deleted, discarded)))));
@@ -124,7 +140,15 @@ public record RetirementOperation(
         if (!node.isResponsive()) {
             return Optional.of(Uncertainty.NODE_UNRESPONSIVE.describe(node.address()) + ", and may host " + name
                     + " or have its data. Start it or, if it is gone permanently, run \"nodes forget\".");
-        } else if (node.started().stream().map(SliceOwners::firstGroupOf).anyMatch(name::equals)) {
+        } else if (SharedLog.mayBeLog(name)
+                && node.copyOf(name)
+                        .status()
+                        .filter(status -> !status.parts().isEmpty())
+                        .isPresent()) {
+            return Optional.of("The node at " + node.address() + " runs the shared log " + name
+                    + ", as it does with any entity type. Retire the types of the log one by one.");
+        } else if (node.started().stream().map(SliceOwners::firstGroupOf).anyMatch(name::equals)
+                || runningParts(node).anyMatch(name::equals)) {
             return Optional.of("The node at " + node.address() + " still hosts " + name
                     + ". First deploy a release without it to all nodes.");
         } else if (node.isStarting()) {
@@ -134,6 +158,31 @@ public record RetirementOperation(
                     + " does not use. Update all nodes, then run \"upgrade\"; see docs/operate/upgrade.md.");
         }
         return Optional.empty();
+    }
+
+    /** Returns the parts of shared logs that the application on a node has initialized. */
+    private static Stream<GroupId> runningParts(NodeCensus node) {
+        return node.statuses().stream()
+                .flatMap(status -> status.parts().stream())
+                .filter(part -> part.isInLog() && part.state() != PartStatus.State.SUSPENDED)
+                .map(part -> new GroupId(part.group()));
+    }
+
+    /** Returns the groups and parts that run, each with its Raft group. */
+    private CompletionStage<Map<GroupId, GroupId>> peers(Census cluster) {
+        return parts().catalogs(cluster).thenApply(catalogs -> {
+            Map<GroupId, GroupId> peers = new TreeMap<>();
+            cluster.started().stream()
+                    .filter(group -> !catalogs.containsKey(group))
+                    .forEach(group -> peers.put(group, group));
+            for (NodeCensus node : cluster.responsive()) {
+                runningParts(node).forEach(part -> {
+                    search.contacts().apply(part).learn(List.of(node.address()));
+                    peers.put(part, cluster.resolve(part));
+                });
+            }
+            return peers;
+        });
     }
 
     private CompletionStage<Map<String, List<String>>> inNodes(Census cluster, Step step) {
@@ -171,7 +220,11 @@ public record RetirementOperation(
     }
 
     private CompletionStage<Map<String, Integer>> inGroups(Census cluster, boolean forgets) {
-        return StageResults.byKey(cluster.started(), group -> forgets ? forgetIn(group) : ask(group, false))
+        return peers(cluster)
+                .thenCompose(peers -> StageResults.byKey(peers.keySet(), group -> {
+                    Peer peer = new Peer(group, peers.getOrDefault(group, group));
+                    return forgets ? forgetIn(peer) : ask(peer, false);
+                }))
                 .thenApply(counts -> {
                     Map<String, Integer> byGroup = new TreeMap<>();
                     counts.forEach((group, count) -> byGroup.put(group.value(), count));
@@ -181,28 +234,28 @@ public record RetirementOperation(
     }
 
     /** Counts the messages first, so that it ends even if the application keeps sending. */
-    private CompletionStage<Integer> forgetIn(GroupId group) {
+    private CompletionStage<Integer> forgetIn(Peer group) {
         return ask(group, false).thenCompose(count -> discard(group, count));
     }
 
-    private CompletionStage<Integer> discard(GroupId group, int remainingCount) {
+    private CompletionStage<Integer> discard(Peer group, int remainingCount) {
         return ask(group, true)
                 .thenCompose(count -> count > 0 && count < remainingCount
                         ? discard(group, remainingCount - count).thenApply(rest -> count + Math.max(0, rest))
                         : completedFuture(count));
     }
 
-    private CompletionStage<Integer> ask(GroupId group, boolean forgets) {
-        return search.operatorToken(group, timeout)
+    private CompletionStage<Integer> ask(Peer group, boolean forgets) {
+        return search.operatorToken(group.log(), timeout)
                 .thenCompose(token -> CompletionStageConverter.of(
                         system,
                         AskPattern.<Object, Integer>ask(
-                                proxies.apply(group),
+                                proxies.apply(group.name()),
                                 replyTo -> new ForgetPeer(name.value(), forgets, token.orElse(""), replyTo),
                                 timeout,
                                 system.scheduler())))
                 .exceptionally(failure -> {
-                    throw new IllegalStateException("Group " + group + ": "
+                    throw new IllegalStateException("Group " + group.name() + ": "
                             + StageFailures.causeOf(failure).getMessage());
                 });
     }

@@ -2,6 +2,9 @@ package org.uitto.replicated.internal.erasure;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import scala.Option;
 import scala.collection.immutable.HashMap;
@@ -71,6 +74,14 @@ public final class Erasures {
             return held.isEmpty() ? lastIndex : HELD;
         }
         return held.contains(entityId) ? HELD : indexOf(entityId);
+    }
+
+    /** Returns the index of the latest erasure for each result of {@code classifier}, which receives every entity id. */
+    public Map<String, Long> lastIndexesBy(UnaryOperator<String> classifier) {
+        Map<String, Long> last = new TreeMap<>();
+        CollectionConverters.asJava(indexes)
+                .forEach((entityId, index) -> last.merge(classifier.apply(entityId), index, Math::max));
+        return last;
     }
 
     /** Returns the index of the latest erasure of any entity; 0 if there is none. */

@@ -13,6 +13,7 @@ import java.util.zip.CRC32C;
 import org.uitto.history.EventPage;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
+import org.uitto.replicated.internal.codec.PartFrame;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.session.CommandEntry;
@@ -75,17 +76,19 @@ public record CommandDigest(long index, int checksum) {
         return List.copyOf(found);
     }
 
-    /** Row changes follow the events of an entry, and are not in pages. */
+    /** Row changes follow the events of an entry, and are not in pages. An empty frame is not in entries. */
     private static Optional<CommandDigest> ofFirstEvent(long index, long timeMillis, Input events) {
         if (events.end()) {
             return Optional.empty();
         }
-        events.readInt(); // The serializer.
+        boolean isFrame = events.readInt() == PartFrame.SERIALIZER_ID;
         if (ROWS_MANIFEST.equals(events.readString())) {
             return Optional.empty();
         }
         int lengthBytes = events.readInt();
-        return Optional.of(of(index, timeMillis, events, events.position() + lengthBytes));
+        return isFrame && lengthBytes == 0
+                ? Optional.empty()
+                : Optional.of(of(index, timeMillis, events, events.position() + lengthBytes));
     }
 
     private static CommandDigest of(long index, long timeMillis, Input data, int end) {

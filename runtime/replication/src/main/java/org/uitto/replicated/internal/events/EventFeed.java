@@ -164,7 +164,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         this.entries = context.messageAdapter(Entries.class, LogEntries::new);
         this.timers = timers;
         this.purge =
-                new HistoryPurge(context.getSystem(), codec, setup.retention().isOn());
+                new HistoryPurge(context.getSystem(), codec, setup.retention().isOn(), setup.sharedLog());
         if (setup.retention().isOn()) {
             openHistory();
         }
@@ -329,6 +329,9 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
             page = page.firstIndex() <= reader.firstIndex()
                     ? page.from(Math.min(page.firstIndex(), request.firstIndex()))
                     : page;
+        } else if (setup.sharedLog()
+                != null) { // A backup or a peer copies the history, which may still be in the log here.
+            page = RetainedPartPage.of(page, sharedLog()::retains, codec);
         }
         long hash = 0;
         ByteString versions = ByteString.emptyByteString();

@@ -98,7 +98,7 @@ final class HistoryBackfill {
             onUnavailable(index, nextPending, requestedAtNanos);
         } else {
             // Later events come from the own log: it may continue with a history that this replica has yet to apply.
-            EventPage older = fetched.upTo(nextPending.firstIndex() - 1);
+            EventPage older = RetainedPartPage.upTo(fetched, nextPending.firstIndex() - 1);
             if (older.firstIndex() <= index) {
                 store(index, older);
             } else {

@@ -3,11 +3,13 @@ package org.uitto.replicated.internal.events;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.uitto.history.EventPage;
 import org.uitto.history.HistoryStore;
 import org.uitto.history.RewritableHistory;
 import org.uitto.history.RewritableHistory.PurgeMark;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.shared.SharedLog;
 
 /**
  * The part of an {@link EventFeed} that handles erasures: it filters the pages for readers until the replica's disk is purged,
@@ -43,11 +45,13 @@ public final class HistoryPurge {
     private final ActorSystem<?> system;
     private final ValueCodec codec;
     private final boolean isRetained;
+    private final @Nullable SharedLog sharedLog;
     private ErasedEventFilter filter = ErasedEventFilter.NONE;
     private long purgedIndex;
 
     /** @param isRetained whether events are retained beyond the log */
-    HistoryPurge(ActorSystem<?> system, ValueCodec codec, boolean isRetained) {
+    HistoryPurge(ActorSystem<?> system, ValueCodec codec, boolean isRetained, @Nullable SharedLog sharedLog) {
+        this.sharedLog = sharedLog;
         this.system = system;
         this.codec = codec;
         this.isRetained = isRetained;
@@ -87,7 +91,8 @@ public final class HistoryPurge {
         ErasedEventFilter current = filter;
         ValueCodec ofRewrite = new ValueCodec(system);
         main.request(
-                new RewritableHistory.Rewrite(page -> current.apply(page, ofRewrite), maxPages(), rewritten),
+                new RewritableHistory.Rewrite(
+                        page -> current.apply(withoutRetiredParts(page, ofRewrite), ofRewrite), maxPages(), rewritten),
                 rewritten);
         var unused = CompletableFuture.allOf(emptied, rewritten).whenComplete((done, failure) -> {
             if (failure == null) {
@@ -96,6 +101,11 @@ public final class HistoryPurge {
                 request.done().completeExceptionally(failure);
             }
         });
+    }
+
+    private EventPage withoutRetiredParts(EventPage page, ValueCodec ofRewrite) {
+        SharedLog log = sharedLog;
+        return log == null ? page : RetainedPartPage.of(page, part -> !log.isRetired(part), ofRewrite);
     }
 
     /** Without retention, the history holds about as much as the log would. */

@@ -6,10 +6,12 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.replicated.internal.codec.PartFrame;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.part.InPart;
 
 /**
  * Removes erased events from the pages of a group that does not run, without the application's classes. Pass all pages to {@link #findErasures}, and
@@ -49,8 +51,23 @@ public final class OfflinePurge {
                 : page;
     }
 
-    /** Advances past one event. Only Uitto's own events are deserialized. */
+    /** Advances past one event. */
     private Optional<EntityAddressing.Subject> subjectOf(Input events, ClassShapes schemas) {
+        try {
+            return outlineOf(events, schemas).map(entities::subjectOf);
+        } catch (CodecException ofNoEntity) {
+            return Optional.empty();
+        }
+    }
+
+    /** Only Uitto's own events are deserialized. */
+    private Optional<Object> outlineOf(Input events, ClassShapes schemas) throws CodecException {
+        if (PartFrame.isNext(events)) {
+            PartFrame frame = PartFrame.enter(events);
+            return frame.isEmpty()
+                    ? Optional.empty()
+                    : outlineOf(events, schemas).map(own -> new InPart(frame.part(), own));
+        }
         int start = events.position();
         events.readInt(); // The serializer.
         events.readString(); // The manifest.
@@ -58,13 +75,9 @@ public final class OfflinePurge {
         Optional<Object> placeholder =
                 codec.readKryoValue(events, start, (manifest, value) -> entities.placeholder(manifest, value, schemas));
         if (placeholder.isPresent()) {
-            return placeholder.map(entities::subjectOf);
+            return placeholder;
         }
-        try {
-            events.setPosition(start);
-            return Optional.of(entities.subjectOf(codec.read(events, schemas, omission -> {})));
-        } catch (CodecException ofNoEntity) {
-            return Optional.empty();
-        }
+        events.setPosition(start);
+        return Optional.of(codec.read(events, schemas, omission -> {}));
     }
 }

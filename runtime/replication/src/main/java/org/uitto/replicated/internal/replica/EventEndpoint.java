@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.replica;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -15,12 +16,14 @@ import org.uitto.replicated.internal.events.EventFeed;
 import org.uitto.replicated.internal.events.EventFeed.FeedSetup;
 import org.uitto.replicated.internal.events.EventRetention;
 import org.uitto.replicated.internal.events.HistoryPurge;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.shared.SharedLog;
+import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RaftInput;
 
@@ -36,6 +39,8 @@ final class EventEndpoint {
     private final LongSupplier clock;
     private final LogLineageTracker lineage;
     private final @Nullable SharedLog sharedLog;
+    private final @Nullable UnreadErasures unread;
+    private final Runnable repeatPurge;
     private @Nullable ActorRef<EventFeed.Input> feed;
     private @Nullable ActorRef<Purger.Input> purger;
     private Erasures sentErasures = Erasures.NONE;
@@ -52,8 +57,12 @@ final class EventEndpoint {
             EventRetention retention,
             LongSupplier clock,
             LogLineageTracker lineage,
-            @Nullable SharedLog sharedLog) {
+            @Nullable SharedLog sharedLog,
+            @Nullable UnreadErasures unread,
+            Runnable repeatPurge) {
         this.sharedLog = sharedLog;
+        this.unread = unread;
+        this.repeatPurge = repeatPurge;
         this.context = context;
         this.raft = raft;
         this.applied = applied;
@@ -124,20 +133,34 @@ final class EventEndpoint {
         feed().tell(new HistoryPurge.SetFilter(new ErasedEventFilter(sentErasures, applied::entityOf)));
         if (purger == null) {
             purger = context.spawn(
-                    Purger.create(new Purger.Parts(context.getSelf(), raft, feed())),
+                    Purger.create(new Purger.Parts(context.getSelf(), raft, feed(), repeatPurge)),
                     "purger",
                     DispatcherSelector.sameAsParent());
             context.watch(purger);
         }
-        purger.tell(new Purger.Erased(sentErasures.lastIndex()));
+        updatePurger();
+    }
+
+    /** Called also when a part of a shared log has started or was retired. */
+    void updatePurger() {
+        if (purger != null && !applied.isDiscarded()) {
+            purger.tell(new Purger.Erased(
+                    sentErasures.lastIndex(),
+                    unread == null
+                            ? List.of()
+                            : unread.update((SharedState) applied.state(), applied.erasures(), applied.index())));
+        }
     }
 
     void request(GetErasure request) {
-        long index = applied.erasures().indexToPurge(request.entityId());
+        String id = request.entityId();
+        long index = sharedLog != null && !id.isEmpty() && InPart.partOf(id).equals(id)
+                ? applied.erasures().lastIndexesBy(InPart::partOf).getOrDefault(id, 0L)
+                : applied.erasures().indexToPurge(id);
         if (purger == null) {
             request.replyTo().tell(new ErasureProgress(applied.index(), index, 0, ""));
         } else {
-            purger.tell(new Purger.Report(applied.index(), index, request.replyTo()));
+            purger.tell(new Purger.Report(InPart.partOf(id), applied.index(), index, request.replyTo()));
         }
     }
 

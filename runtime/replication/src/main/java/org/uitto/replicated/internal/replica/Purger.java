@@ -1,12 +1,15 @@
 package org.uitto.replicated.internal.replica;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -43,6 +46,8 @@ final class Purger extends AbstractBehavior<Purger.Input> {
 
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(200);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Duration REPETITION_TIMEOUT = Duration.ofSeconds(5);
+    private static final String REPETITION = "repetition";
 
     private static final String CORRUPT_LOG =
             "its journal still has a corrupt log, which it has abandoned. Stop the node,"
@@ -51,16 +56,21 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
-    /** The replica has applied an erasure at {@code index}, or restored a snapshot with it. */
-    record Erased(long index) implements Input {}
+    /** The replica has applied an erasure at {@code index}, or restored a snapshot with it. Only a shared log has {@code unread} ones. */
+    record Erased(long index, List<UnreadErasures.Range> unread) implements Input {}
 
-    /** Completes the reply to a {@link ReplicaInput.GetErasure}. */
-    record Report(long appliedIndex, long erasureIndex, ActorRef<ErasureProgress> replyTo) implements Input {}
+    /** Completes the reply to a {@link ReplicaInput.GetErasure}. In a shared log it concerns one {@code part}, or all if that is empty. */
+    record Report(String part, long appliedIndex, long erasureIndex, ActorRef<ErasureProgress> replyTo)
+            implements Input {}
 
     private record Task(Runnable step) implements Input {}
 
-    /** The actors of the replica. */
-    record Parts(ActorRef<ReplicaInput> replica, ActorRef<RaftInput> raft, ActorRef<EventFeed.Input> feed) {}
+    /** The actors of the replica, and the means to send {@code LogCommand.RepeatPurge} to its group. */
+    record Parts(
+            ActorRef<ReplicaInput> replica,
+            ActorRef<RaftInput> raft,
+            ActorRef<EventFeed.Input> feed,
+            Runnable repeatPurge) {}
 
     /** A step of a purge. Its result is a task for this actor, which runs before the next step. */
     private record Step(String activity, Supplier<CompletionStage<Runnable>> start) {}
@@ -77,6 +87,15 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private long targetIndex;
 
     private long purgedIndex;
+
+    /** The index in the stored mark. It stays before the unread erasures, so that a restart cannot lose them. */
+    private long markIndex;
+
+    private List<UnreadErasures.Range> unread = List.of();
+
+    /** The target of the last purge that has run since the start. */
+    private long completedIndex;
+
     private long snapshotIndex;
     private long storage;
     private boolean hasCorruptLog;
@@ -112,13 +131,12 @@ final class Purger extends AbstractBehavior<Purger.Input> {
         return newReceiveBuilder()
                 .onMessage(Erased.class, erased -> {
                     erasedIndex = erased.index();
+                    unread = erased.unread();
                     scheduleIfDue();
                     return this;
                 })
                 .onMessage(Report.class, report -> {
-                    report.replyTo()
-                            .tell(new ErasureProgress(
-                                    report.appliedIndex(), report.erasureIndex(), purgedIndex, activity));
+                    report.replyTo().tell(progress(report));
                     return this;
                 })
                 .onMessage(Task.class, task -> {
@@ -126,6 +144,30 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                     return this;
                 })
                 .build();
+    }
+
+    private ErasureProgress progress(Report report) {
+        Optional<UnreadErasures.Range> range = unpurged()
+                .filter(each -> (report.part().isEmpty() || each.part().equals(report.part()))
+                        && each.firstIndex() <= report.erasureIndex())
+                .min(Comparator.comparingLong(UnreadErasures.Range::firstIndex));
+        return new ErasureProgress(
+                report.appliedIndex(),
+                report.erasureIndex(),
+                range.map(found -> Math.min(purgedIndex, found.firstIndex() - 1))
+                        .orElse(purgedIndex),
+                range.filter(found -> found.lastIndex() >= erasedIndex)
+                        .map(UnreadErasures.Range::reason)
+                        .orElse(activity));
+    }
+
+    private Stream<UnreadErasures.Range> unpurged() {
+        return unread.stream().filter(range -> range.lastIndex() >= completedIndex);
+    }
+
+    /** Returns the highest index that the mark may have. */
+    private long markLimit() {
+        return unpurged().mapToLong(range -> range.firstIndex() - 1).reduce(targetIndex, Math::min);
     }
 
     private void onLog(StoredLog log) {
@@ -137,6 +179,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private void onMark(PurgeMark mark) {
         if (mark.storage() == storage) {
             targetIndex = mark.index();
+            markIndex = mark.index();
             onPurged();
         }
     }
@@ -152,6 +195,27 @@ final class Purger extends AbstractBehavior<Purger.Input> {
             activity = "waiting for further erasures (uitto.erasure.delay)";
             Duration pause = Duration.ofNanos(PAUSE_FACTOR * Math.min(workNanos, previousWorkNanos));
             timers.startSingleTimer(Task.class, new Task(this::purge), pause.compareTo(delay) > 0 ? pause : delay);
+        } else if (!isBusy && markLimit() < markIndex) {
+            isBusy = true; // The replica has installed the snapshot of a peer that does not run a part.
+            run(
+                    List.of(step("recording that erased data has returned", this::storeMark, done -> {})),
+                    FIRST_RETRY_DELAY);
+        } else if (!isBusy && needsRepetition() && !timers.isTimerActive(REPETITION)) {
+            timers.startSingleTimer(REPETITION, new Task(this::requestRepetition), delay);
+        }
+    }
+
+    /** Returns whether a part has resumed after the last erasure. The next purge needs a new entry then, because a snapshot does. */
+    private boolean needsRepetition() {
+        return unpurged()
+                .anyMatch(range ->
+                        range.lastIndex() != UnreadErasures.Range.SUSPENDED && range.lastIndex() >= erasedIndex);
+    }
+
+    private void requestRepetition() {
+        if (needsRepetition()) {
+            parts.repeatPurge().run();
+            timers.startSingleTimer(REPETITION, new Task(this::requestRepetition), REPETITION_TIMEOUT);
         }
     }
 
@@ -178,7 +242,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                                 "rewriting the event history",
                                 parts.feed(),
                                 done -> new HistoryPurge.Rewrite(targetIndex, done)),
-                        step("compacting the journal", this::scrubJournal, done -> {}),
+                        step("compacting the journal", this::scrubJournal, done -> completedIndex = targetIndex),
                         step("recording that the erased data is removed", this::storeMark, done -> onPurged())),
                 FIRST_RETRY_DELAY);
     }
@@ -201,7 +265,8 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     }
 
     private CompletionStage<Void> storeMark() {
-        return ask(parts.feed(), done -> new HistoryPurge.SetMark(new PurgeMark(targetIndex, storage), done));
+        markIndex = markLimit();
+        return ask(parts.feed(), done -> new HistoryPurge.SetMark(new PurgeMark(markIndex, storage), done));
     }
 
     private void run(List<Step> steps, Duration retryDelay) {

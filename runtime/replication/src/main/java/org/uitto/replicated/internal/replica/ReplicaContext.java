@@ -35,6 +35,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaft;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaftStatus;
 import org.uitto.replicated.internal.release.ReleaseChecks;
 import org.uitto.replicated.internal.session.ReplyBatcher;
+import org.uitto.replicated.internal.shared.LogCommand;
 import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.replicated.internal.shared.SharedStateMachine;
 import org.uitto.replicated.internal.state.CommittedState;
@@ -148,7 +149,16 @@ final class ReplicaContext<Command, Event, State> {
         this.raft = actor.spawn(setup.raft().apply(fromRaft), PeerTransport.RAFT, setup.raftProps());
         actor.watch(raft); // The replica cannot work without its Raft actor, so it stops with it.
 
-        this.events = new EventEndpoint(actor, raft, applied, setup.retention(), setup.clock(), lineage, sharedLog);
+        this.events = new EventEndpoint(
+                actor,
+                raft,
+                applied,
+                setup.retention(),
+                setup.clock(),
+                lineage,
+                sharedLog,
+                machine instanceof SharedStateMachine shared ? new UnreadErasures(shared) : null,
+                () -> setup.proxies().apply(setup.consistencyCheck().group()).tell(new LogCommand.RepeatPurge()));
         this.snapshots = new Snapshotter(
                 self,
                 setup.settings(),

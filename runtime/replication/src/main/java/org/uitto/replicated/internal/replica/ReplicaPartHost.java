@@ -57,5 +57,6 @@ record ReplicaPartHost(ReplicaContext<?, ?, ?> replica) implements PartHost {
     @Override
     public void onPartsChanged() {
         replica.release.onPartsChanged();
+        replica.events.updatePurger();
     }
 }

@@ -105,6 +105,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int OUTCOME_KIND = 813;
     private static final int NO_REPLY = 814;
     private static final int KEY_ECHO = 820;
+    private static final int RETIRE_PART = 841;
+    private static final int PART_RETIRED = 842;
+    private static final int REPEAT_PURGE = 843;
 
     // The tags of a leader's description.
     private static final int HAS_FIFTH_VERSION = 1;
@@ -346,6 +349,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         messages.registrations().register(TransactionOutcome.Kind.class, OUTCOME_KIND);
         messages.registrations().register(TransactionOutcome.NoReply.class, NO_REPLY);
         messages.registrations().register(Transact.Echo.class, KEY_ECHO);
+        messages.registrations().register(LogCommand.RetirePart.class, RETIRE_PART);
+        messages.registrations().register(LogCommand.PartRetired.class, PART_RETIRED);
+        messages.registrations().register(LogCommand.RepeatPurge.class, REPEAT_PURGE);
     }
 
     private static void addOperations(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {

@@ -12,8 +12,27 @@ public sealed interface LogCommand {
     /** Lists the parts. */
     record GetParts(ActorRef<PartNames> replyTo) implements LogCommand, KryoSerializable {}
 
-    /** The parts that the log has. */
-    record PartNames(List<String> parts) implements KryoSerializable {}
+    /** Drops a part, and starts a purge of its data; see {@link PartRetired#erasureId}. Reserved for operators. */
+    record RetirePart(String part, String token, ActorRef<PartNames> replyTo) implements LogCommand, KryoSerializable {
+        @Override
+        public String toString() {
+            return "RetirePart[" + part + "]";
+        }
+    }
+
+    /** Makes all replicas purge their disks again. It is its own event, and counts as an erasure. */
+    record RepeatPurge() implements LogCommand, KryoSerializable {}
+
+    /** The removal of a part, which counts as an erasure. */
+    record PartRetired(String part) implements KryoSerializable {
+        /** Returns the id of that erasure, which no part has. */
+        public String erasureId() {
+            return "\0retired-" + part;
+        }
+    }
+
+    /** The parts that the log has, and those that it has had. */
+    record PartNames(List<String> parts, List<String> retired) implements KryoSerializable {}
 
     /**
      * The addition of an empty part.

@@ -30,6 +30,7 @@ final class PartFiles {
 
     private List<StoreFile> restored = List.of();
     private int openingCount;
+    private boolean isRootDeleted;
 
     PartFiles(SnapshotFolders disk, String log) {
         this.disk = disk;
@@ -38,6 +39,11 @@ final class PartFiles {
 
     /** Replaces the files by those of a snapshot. */
     void restore(Saved snapshot) {
+        if (!isRootDeleted) {
+            isRootDeleted = true;
+            delete(root); // A crash may have left links to files with erased data, even of a part that never starts
+            // again.
+        }
         restored = snapshot.files();
         folders = new ConcurrentLinkedDeque<>(List.of(snapshot.folder()));
     }
@@ -61,21 +67,23 @@ final class PartFiles {
     CompletionStage<Saved> open(Row row, Object value, byte[] rewriteProgress) {
         List<StoreFile> files = of(row);
         Deque<String> sources = folders;
-        boolean isFirst = openingCount == 0;
+
         String folder = root + "/" + openingCount++;
         return disk.call(store -> {
-            if (isFirst) {
-                store.delete(root); // A crash may have left files.
-            }
-            List<StoreFile> own = new ArrayList<>();
-            for (StoreFile file : files) {
-                StoreFile plain =
-                        named(file, file.name().substring(prefixOf(row).length()));
-                store.link(sourceOf(store, sources, file), file.name(), folder, plain.name());
-                own.add(plain);
-            }
-            return new Saved(value, folder, own, rewriteProgress);
-        });
+                    List<StoreFile> own = new ArrayList<>();
+                    for (StoreFile file : files) {
+                        StoreFile plain =
+                                named(file, file.name().substring(prefixOf(row).length()));
+                        store.link(sourceOf(store, sources, file), file.name(), folder, plain.name());
+                        own.add(plain);
+                    }
+                    return new Saved(value, folder, own, rewriteProgress);
+                })
+                .whenComplete((saved, failure) -> {
+                    if (failure != null) {
+                        delete(folder);
+                    }
+                });
     }
 
     private static String sourceOf(StoreFiles store, Deque<String> sources, StoreFile file) {
@@ -86,10 +94,10 @@ final class PartFiles {
                         StoreException.Kind.CORRUPT, "The file " + file.name() + " is missing from " + sources, null));
     }
 
-    void delete(Saved opened) {
+    void delete(String folder) {
         var unused = disk.call(store -> {
-            store.delete(opened.folder());
-            return opened;
+            store.delete(folder);
+            return folder;
         });
     }
 

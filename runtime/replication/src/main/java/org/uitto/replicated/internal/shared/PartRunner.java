@@ -137,7 +137,7 @@ final class PartRunner {
                 .thenComposeAsync(
                         saved -> CompletableFuture.completedFuture(saved)
                                 .thenCompose(this::openStore)
-                                .whenComplete((table, failure) -> files.delete(saved)),
+                                .whenComplete((table, failure) -> files.delete(saved.folder())),
                         replica);
     }
 

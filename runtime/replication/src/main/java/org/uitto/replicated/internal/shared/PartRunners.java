@@ -55,6 +55,9 @@ final class PartRunners {
 
     final Map<String, byte[]> builtViews = new ConcurrentHashMap<>();
 
+    /** The index of the first event that each part had not read before it resumed, until the replica has taken it. */
+    final Map<String, Long> resumedIndexes = new TreeMap<>();
+
     private final SharedLog log;
     private final StateMachineContext context;
     private final StateStore.Setup setup;
@@ -157,6 +160,7 @@ final class PartRunners {
         });
         if (state.catalog != committed.catalog) {
             log.onCommitted(state.catalog);
+            due.stream().filter(state.catalog::isRetired).forEach(this::drop);
         }
         SharedState next = state;
         for (String part : due) {
@@ -169,6 +173,19 @@ final class PartRunners {
         }
         committed = next;
         return next;
+    }
+
+    /** Forgets a retired part. It has a runner only if the application has initialized it during the retirement. */
+    private void drop(String part) {
+        PartRunner runner = runners.remove(part);
+        if (runner != null) {
+            runner.stop(runner.isRunning() ? committed.stateOf(runner.row) : null);
+        }
+        failures.remove(part);
+        rewriteProgress.remove(part);
+        builtViews.remove(part);
+        opening.remove(part);
+        setup.replica().execute(host::onPartsChanged);
     }
 
     /** Returns the state of the part, if it runs. */
@@ -192,6 +209,9 @@ final class PartRunners {
         }
         if (own != null) {
             part.resumedState = own;
+            if (part.firstIndex > 0) {
+                resumedIndexes.merge(row.name(), part.firstIndex, Math::min);
+            }
             rewriteProgress.remove(row.name());
             builtViews.remove(row.name());
             onEnded(row);
@@ -286,9 +306,11 @@ final class PartRunners {
 
     /** Returns why a part does not run on this node. */
     String problemOf(String part, SharedState state) {
-        if (state.catalog.find(part) == null) {
+        if (state.catalog.isRetired(part)) {
+            return part + " was retired from " + setup.group() + ". If a new type has that name, restart the sender.";
+        } else if (state.catalog.find(part) == null) {
             return "The log " + setup.group() + " does not have " + part
-                    + " on this node. If the type was retired, or the cluster was restored, restart the sender.";
+                    + " on this node. If the cluster was restored, restart the sender.";
         }
         return isStarting(part)
                 ? "This node is still loading " + part + "."

@@ -81,6 +81,11 @@ public final class SharedAddressing implements EntityAddressing {
 
     @Override
     public Subject subjectOf(Object event) {
+        if (event instanceof LogCommand.PartRetired retired) {
+            return new Subject(retired.erasureId(), 0, event, false, Impact.ERASES, null);
+        } else if (event instanceof LogCommand.RepeatPurge) {
+            return new Subject("\0repeated", 0, event, false, Impact.ERASES, null);
+        }
         Object value = InPart.unwrap(event) instanceof UnreadEvent unread ? unread.outline() : InPart.unwrap(event);
         if (!(event instanceof InPart inPart) || value == null || value == Blank.INSTANCE) {
             return new Subject("", 0, event, false, Impact.NONE, null);

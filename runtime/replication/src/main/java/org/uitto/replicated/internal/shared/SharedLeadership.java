@@ -2,8 +2,10 @@ package org.uitto.replicated.internal.shared;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.ActorRefFactory;
@@ -29,6 +31,7 @@ final class SharedLeadership {
     private final Mailboxes<Object> mailboxes;
     private final Map<String, List<String>> heldByPart = new TreeMap<>();
     private int heldCount;
+    private final Set<Long> pauses = new HashSet<>();
     private boolean isPatient = true;
 
     SharedLeadership(Mailboxes<Object> mailboxes, ActorSystem<?> system) {
@@ -53,6 +56,16 @@ final class SharedLeadership {
                 .computeIfAbsent(InPart.partOf(command.key()), part -> new ArrayList<>())
                 .add(command.key());
         heldCount++;
+    }
+
+    /** Records a pause of the relays, because another leader may run parts that this one does not. */
+    void pause(long id) {
+        pauses.add(id);
+    }
+
+    /** Returns whether a pause has started in this term. */
+    boolean resume(long id) {
+        return pauses.remove(id);
     }
 
     /** Lets the commands of a part continue. */

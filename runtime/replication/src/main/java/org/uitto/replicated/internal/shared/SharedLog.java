@@ -1,12 +1,12 @@
 package org.uitto.replicated.internal.shared;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.uitto.log.GroupId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.KeepEvents;
@@ -30,16 +30,21 @@ public final class SharedLog {
     public record PartType(Supplier<StateMachineDefinition<?, ?, ?>> definition, boolean retainsEvents) {}
 
     final SharedAddressing addressing;
-    private final Consumer<List<String>> onParts;
+    private final Consumer<LogCommand.PartNames> onParts;
     private final Map<String, PartType> types = new ConcurrentSkipListMap<>();
     private final Map<String, Long> changeIndexes = new ConcurrentHashMap<>();
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile Consumer<String> onAttached = part -> {};
 
     /** @param onParts receives the names in each committed catalog, on the replica's thread */
-    public SharedLog(SharedAddressing addressing, Consumer<List<String>> onParts) {
+    public SharedLog(SharedAddressing addressing, Consumer<LogCommand.PartNames> onParts) {
         this.addressing = addressing;
         this.onParts = onParts;
+    }
+
+    /** Returns whether a group has the name of a shared log. An ordinary actor may have it too. */
+    public static boolean mayBeLog(GroupId group) {
+        return group.value().startsWith(PREFIX);
     }
 
     /** Runs a part on this node as soon as the log has it. */
@@ -75,7 +80,11 @@ public final class SharedLog {
     /** Returns whether the events of a part are kept beyond the log. Those of a part that this node does not run are. */
     public boolean retains(String part) {
         PartType type = types.get(part);
-        return type == null || type.retainsEvents();
+        return !isRetired(part) && (type == null || type.retainsEvents());
+    }
+
+    public boolean isRetired(String part) {
+        return catalog.isRetired(part);
     }
 
     /** Returns an index before which the log has no event of a part. */
@@ -95,7 +104,7 @@ public final class SharedLog {
 
     void onCommitted(Catalog committed) {
         catalog = committed;
-        onParts.accept(committed.names());
+        onParts.accept(committed.describe());
     }
 
     /** Sets the listener of a replica that is starting. */

@@ -69,6 +69,12 @@ public final class SharedState implements StateCodec.Composite, StateStore.Check
         return new SharedState(more, next).with(row, content);
     }
 
+    /** Drops the data of a part. */
+    SharedState withRetired(String name) {
+        return new SharedState(catalog.without(name), chunks)
+                .with(Objects.requireNonNull(catalog.find(name)), new SuspendedPart(null));
+    }
+
     /** Passes on the parts that are new or have changed since {@code earlier}. */
     void forEachChangedSince(SharedState earlier, Consumer<Row> action) {
         for (int i = 0; i < chunks.length; i++) {

@@ -35,19 +35,22 @@ public final class SharedStateCodec {
     private static final int NAME = 1;
     private static final int FIRST_INDEX = 2;
     private static final int MANIFEST = 3;
+    private static final int IS_RETIRED = 8;
 
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Output output = new Output(256, -1);
     private final Consumer<ByteString> chunks;
+    private final Catalog catalog;
 
-    private SharedStateCodec(Consumer<ByteString> chunks) {
+    private SharedStateCodec(Catalog catalog, Consumer<ByteString> chunks) {
+        this.catalog = catalog;
         this.chunks = chunks;
     }
 
     /** Returns the schemas of the parts that run. */
     static ClassShapes write(SharedState state, StateCodec codec, Consumer<ByteString> chunks) throws CodecException {
-        SharedStateCodec writer = new SharedStateCodec(chunks);
+        SharedStateCodec writer = new SharedStateCodec(state.catalog, chunks);
         writer.output.writeVarInt(state.catalog.rows().size(), true);
         ClassShapes all = ClassShapes.NONE;
         for (Row row : state.catalog.rows()) {
@@ -89,7 +92,10 @@ public final class SharedStateCodec {
     }
 
     private void writeRow(Row row, @Nullable String manifest) {
-        TaggedFields fields = new TaggedFields().addText(NAME, row.name()).addNumber(FIRST_INDEX, row.firstIndex());
+        TaggedFields fields = new TaggedFields()
+                .addText(NAME, row.name())
+                .addNumber(FIRST_INDEX, row.firstIndex())
+                .addFlag(IS_RETIRED, catalog.isRetired(row.name()));
         Output bytes = new Output(64, -1);
         (manifest == null ? fields : fields.addText(MANIFEST, manifest)).write(bytes);
         writeBytes(bytes.toBytes());
@@ -146,6 +152,7 @@ public final class SharedStateCodec {
                         row.text(NAME).orElseThrow(),
                         row.number(FIRST_INDEX).orElseThrow(),
                         readPart(input, row.text(MANIFEST), codec));
+                state = row.flag(IS_RETIRED) ? state.withRetired(row.text(NAME).orElseThrow()) : state;
             }
         } catch (KryoException e) {
             if (e.getCause() instanceof IOException failure) {

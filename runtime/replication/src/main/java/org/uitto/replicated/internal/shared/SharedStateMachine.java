@@ -42,6 +42,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecks
 import org.uitto.replicated.internal.shared.Catalog.Row;
 import org.uitto.replicated.internal.shared.SharedLeadership.AwaitPart;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
+import org.uitto.tls.internal.operator.OperatorAccess;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** The state machine of a shared log. It passes each command and event to the machine of its part, which does not know that it shares the log. */
@@ -161,6 +162,20 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         } else if (plain instanceof AwaitPart await) {
             Objects.requireNonNull(signals.leadership()).hold(await);
             return Decision.none(state);
+        } else if (plain instanceof MessageCommand.Pause pause) {
+            Objects.requireNonNull(signals.leadership()).pause(pause.id());
+            return toAllRelays(state, pause, pause.replyTo(), true);
+        } else if (plain instanceof MessageCommand.Resume resume) {
+            return toAllRelays(
+                    state,
+                    resume,
+                    resume.replyTo(),
+                    Objects.requireNonNull(signals.leadership()).resume(resume.id()));
+        }
+        if (plain instanceof LogCommand.RetirePart retire) {
+            return retirePart(state, retire);
+        } else if (plain instanceof LogCommand.RepeatPurge) {
+            return Decision.<Object, SharedState>none(state).withEvents(List.of(plain), state);
         }
         return plain instanceof LogCommand.AddParts add ? addParts(state, add) : read(state, plain);
     }
@@ -192,6 +207,24 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         }
     }
 
+    /**
+     * Pauses or resumes the relays of all running parts, and replies whether all agree. The relay of a part that has started since the pause does not.
+     *
+     * @param agrees the reply of the log itself
+     */
+    private Decision<Object, SharedState> toAllRelays(
+            SharedState state, MessageCommand command, ActorRef<Boolean> replyTo, boolean agrees) {
+        List<Step> replies = new ArrayList<>();
+        runners.forEach(
+                state,
+                (runner, own) ->
+                        replies.addAll(runner.machine.handle(own, command).steps()));
+        boolean allAgree = replies.stream()
+                .allMatch(step ->
+                        step instanceof Step.Reply reply && reply.message().equals(true));
+        return Decision.of(state, List.of(new Step.Reply(replyTo.unsafeUpcast(), agrees && allAgree)));
+    }
+
     private Decision<Object, SharedState> addParts(SharedState state, LogCommand.AddParts add) {
         if (context.protocolVersion().getAsInt() < ProtocolVersion.SEVENTH) {
             throw new RejectionException(
@@ -200,17 +233,33 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         }
         List<Object> events = add.parts().stream()
                 .distinct()
-                .filter(part -> state.catalog.find(part) == null && log.types().containsKey(part))
+                .filter(part -> state.catalog.find(part) == null
+                        && !state.catalog.isRetired(part)
+                        && log.types().containsKey(part))
                 .<Object>map(part -> new LogCommand.PartAdded(part, host.appliedIndex() + 1))
                 .toList();
         SharedState after = apply(state, events);
         return namesIn(after, add.replyTo()).withEvents(events, after);
     }
 
+    private Decision<Object, SharedState> retirePart(SharedState state, LogCommand.RetirePart retire) {
+        Optional<String> refusal = OperatorAccess.get(context.system())
+                .tokenRefusal(retire.token())
+                .or(() -> Optional.of("The leader still runs " + retire.part()
+                                + ". First deploy a release without it to all nodes")
+                        .filter(any -> log.types().containsKey(retire.part())));
+        if (refusal.isPresent()) {
+            throw new RejectionException(Rejection.of(refusal.get() + "."));
+        }
+        List<Object> events = state.catalog.find(retire.part()) == null
+                ? List.of()
+                : List.of(new LogCommand.PartRetired(retire.part()));
+        SharedState after = apply(state, events);
+        return namesIn(after, retire.replyTo()).withEvents(events, after);
+    }
+
     private static Decision<Object, SharedState> namesIn(SharedState state, ActorRef<LogCommand.PartNames> replyTo) {
-        return Decision.of(
-                state,
-                List.of(new Step.Reply(replyTo.unsafeUpcast(), new LogCommand.PartNames(state.catalog.names()))));
+        return Decision.of(state, List.of(new Step.Reply(replyTo.unsafeUpcast(), state.catalog.describe())));
     }
 
     @Override
@@ -233,7 +282,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     /** Returns the runner that can handle {@code command}, or rejects it. */
     private PartRunner runnerFor(SharedState state, InPart command) {
         PartRunner runner = runners.running(command.part());
-        if (runner == null) {
+        if (runner == null || state.stateOf(runner.row) == null) {
             throw new RejectionException(new Rejection(
                     runners.isStarting(command.part()) ? ErrorCode.PART_STARTING : ErrorCode.PART_UNAVAILABLE,
                     "The request had no effect. " + runners.problemOf(command.part(), state)));
@@ -257,7 +306,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             return null;
         }
         PartRunner runner = runners.running(inPart.part());
-        if (runner == null) {
+        if (runner == null || state.stateOf(runner.row) == null) {
             boolean mayWait = state.catalog.find(inPart.part()) != null
                     && Objects.requireNonNull(signals.leadership()).mayWait(runners.isStarting(inPart.part()));
             return mayWait
@@ -302,7 +351,10 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         for (Object event : events) {
             if (event instanceof LogCommand.PartAdded added) {
                 after = after.withPart(added.part(), added.firstIndex(), new SuspendedPart(null));
-            } else {
+            } else if (event instanceof LogCommand.PartRetired retired) {
+                after = after.withRetired(retired.part());
+                byPart.remove(retired.part());
+            } else if (!(event instanceof LogCommand.RepeatPurge)) {
                 byPart.computeIfAbsent(((InPart) event).part(), first -> new ArrayList<>())
                         .add((InPart) event);
             }
@@ -381,6 +433,26 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                 action.accept(row.name(), own);
             }
         });
+    }
+
+    /** Returns the index of the first unread event of each suspended part that has one. */
+    public Map<String, Long> unreadIndexes(SharedState state) {
+        Map<String, Long> indexes = new TreeMap<>();
+        for (Row row : state.catalog.rows()) {
+            if (state.contentOf(row) instanceof SuspendedPart part
+                    && part.resumedState == null
+                    && part.firstIndex > 0) {
+                indexes.put(row.name(), part.firstIndex);
+            }
+        }
+        return indexes;
+    }
+
+    /** Like {@link #unreadIndexes}, for the parts that have resumed since the last call. */
+    public Map<String, Long> takeResumedIndexes() {
+        Map<String, Long> indexes = new TreeMap<>(runners.resumedIndexes);
+        runners.resumedIndexes.clear();
+        return indexes;
     }
 
     /** Returns the state of a running part. */

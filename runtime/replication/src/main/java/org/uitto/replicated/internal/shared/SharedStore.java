@@ -257,7 +257,7 @@ final class SharedStore implements StateStore<SharedState> {
     @Override
     public CompletionStage<Saved> save(SharedState state, String folder) {
         List<StoreFile> carried = state.catalog.rows().stream()
-                .filter(row -> state.stateOf(row) == null)
+                .filter(row -> state.stateOf(row) == null && !state.catalog.isRetired(row.name()))
                 .flatMap(row -> runners.files.of(row).stream())
                 .toList();
         Map<String, byte[]> progress = new HashMap<>(runners.rewriteProgress);

@@ -25,6 +25,9 @@ final class SuspendedPart implements StateStore.Checkpoint {
     /** Null if the events apply to the empty state. */
     final @Nullable Stored stored;
 
+    /** The log index of the first event; 0 without any. */
+    final long firstIndex;
+
     /** The latest first. */
     private final scala.collection.immutable.List<UnreadEvent> events;
 
@@ -35,16 +38,18 @@ final class SuspendedPart implements StateStore.Checkpoint {
     Object resumedState;
 
     SuspendedPart(@Nullable Stored stored) {
-        this(stored, List$.MODULE$.empty());
+        this(stored, List$.MODULE$.empty(), 0);
     }
 
-    private SuspendedPart(@Nullable Stored stored, scala.collection.immutable.List<UnreadEvent> events) {
+    private SuspendedPart(
+            @Nullable Stored stored, scala.collection.immutable.List<UnreadEvent> events, long firstIndex) {
+        this.firstIndex = firstIndex;
         this.stored = stored;
         this.events = events;
     }
 
     SuspendedPart with(UnreadEvent event) {
-        return new SuspendedPart(stored, events.$colon$colon(event));
+        return new SuspendedPart(stored, events.$colon$colon(event), firstIndex > 0 ? firstIndex : event.index());
     }
 
     /** Returns the events in the order of the log. */

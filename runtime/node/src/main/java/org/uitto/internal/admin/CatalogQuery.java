@@ -1,0 +1,34 @@
+package org.uitto.internal.admin;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
+import org.uitto.replicated.internal.shared.LogCommand;
+
+/** Reads the catalog of a shared log. Needs protocol version 7. */
+public final class CatalogQuery {
+    private CatalogQuery() {}
+
+    /** Returns the parts as of a linearizable read; empty if {@code proxy} is that of an ordinary actor, which rejects the read. */
+    public static CompletionStage<Optional<LogCommand.PartNames>> read(
+            ActorSystem<?> system, ActorRef<Object> proxy, Duration timeout) {
+        return CompletionStageConverter.direct(AskPattern.<Object, LogCommand.PartNames>ask(
+                        proxy,
+                        replyTo -> new ReadOnlyRequest(Consistency.linearizable(), new LogCommand.GetParts(replyTo)),
+                        timeout,
+                        system.scheduler()))
+                .thenApply(Optional::of)
+                .exceptionallyCompose(failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
+    }
+}

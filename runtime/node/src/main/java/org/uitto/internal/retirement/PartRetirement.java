@@ -1,0 +1,109 @@
+package org.uitto.internal.retirement;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.uitto.backup.internal.SliceOwners;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageResults;
+import org.uitto.internal.admin.CatalogQuery;
+import org.uitto.internal.admin.LeaderSearch;
+import org.uitto.internal.census.Census;
+import org.uitto.internal.census.CensusScope;
+import org.uitto.internal.census.Retry;
+import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.ErasureStatus;
+import org.uitto.replicated.internal.shared.LogCommand;
+import org.uitto.replicated.internal.shared.LogCommand.PartNames;
+import org.uitto.replicated.internal.shared.SharedLog;
+
+/**
+ * The steps of a {@link RetirementOperation} that concern shared logs. Each is idempotent.
+ *
+ * @param purges queries the progress of an erasure by its group and its id
+ */
+record PartRetirement(
+        ActorSystem<?> system,
+        LeaderSearch search,
+        Function<GroupId, ActorRef<Object>> proxies,
+        BiFunction<GroupId, String, CompletionStage<ErasureStatus>> purges,
+        GroupId name,
+        Duration timeout) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** Returns the catalog of each shared log that runs. */
+    CompletionStage<Map<GroupId, PartNames>> catalogs(Census cluster) {
+        List<GroupId> candidates = cluster.started().stream()
+                .filter(group -> SharedLog.mayBeLog(group)
+                        && cluster.leaderOf(group).orElseThrow().configuration().version() >= ProtocolVersion.SEVENTH)
+                .toList();
+        return StageResults.byKey(candidates, log -> CatalogQuery.read(system, proxies.apply(log), timeout))
+                .thenApply(replies -> {
+                    Map<GroupId, PartNames> catalogs = new TreeMap<>();
+                    replies.forEach((log, catalog) -> catalog.ifPresent(found -> catalogs.put(log, found)));
+                    return catalogs;
+                });
+    }
+
+    /** Fails if the type may be in a log that no node runs. Nodes run their logs only with an entity type. */
+    CompletionStage<?> requireRunningLogs(Census cluster) {
+        if (SliceOwners.typeOf(name.value()).isEmpty()
+                || cluster.responsive().stream().allMatch(node -> node.version() < ProtocolVersion.SEVENTH)) {
+            return CompletableFuture.completedFuture(cluster);
+        }
+        return search.adminClient()
+                .census()
+                .take(cluster.nodes().keySet(), CensusScope.ALL, timeout)
+                .thenAccept(all -> all.storedOnly().stream()
+                        .filter(SharedLog::mayBeLog)
+                        .findFirst()
+                        .ifPresent(log -> {
+                            throw new IllegalStateException(name + " may be in the shared log " + log
+                                    + ", which no node runs. Deploy a release with any other entity type"
+                                    + " or, to delete all types of that log, first run \"retire --actor " + log
+                                    + "\".");
+                        }));
+    }
+
+    /** Drops the part from the log that has it, and waits until no node has its data on disk. */
+    CompletionStage<?> run(Census cluster) {
+        return catalogs(cluster)
+                .thenCompose(catalogs -> StageResults.all(catalogs.entrySet().stream()
+                        .filter(log -> log.getValue().parts().contains(name.value())
+                                || log.getValue().retired().contains(name.value()))
+                        .map(log -> drop(log.getKey()).thenCompose(dropped -> awaitPurge(log.getKey())))
+                        .toList()));
+    }
+
+    private CompletionStage<PartNames> drop(GroupId log) {
+        return search.operatorToken(log, timeout)
+                .thenCompose(token -> CompletionStageConverter.of(
+                        system,
+                        AskPattern.<Object, PartNames>ask(
+                                proxies.apply(log),
+                                replyTo -> new LogCommand.RetirePart(name.value(), token.orElse(""), replyTo),
+                                timeout,
+                                system.scheduler())));
+    }
+
+    private CompletionStage<Void> awaitPurge(GroupId log) {
+        String id = new LogCommand.PartRetired(name.value()).erasureId();
+        return new Retry(POLL_INTERVAL, timeout)
+                .until(system, () -> purges.apply(log, id), ErasureStatus::isComplete)
+                .thenAccept(status -> {
+                    if (!status.isComplete()) {
+                        throw new IllegalStateException("The data of " + name + " has not left " + log
+                                + " on all nodes yet: " + status.outstanding() + ".");
+                    }
+                });
+    }
+}

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
 import org.uitto.replicated.internal.part.InPart;
 
 class RetainedPartPageTest {

@@ -183,7 +183,8 @@ public final class Operations {
 
     private CompletionStage<ErasureStatus> erasureStatus(
             String name, GroupId group, Optional<String> entityId, Duration timeout) {
-        Optional<String> key = group.value().equals(name) ? entityId : Optional.of(InPart.keyOf(name, entityId.orElse(null)));
+        Optional<String> key =
+                group.value().equals(name) ? entityId : Optional.of(InPart.keyOf(name, entityId.orElse(null)));
         return nodes.possibleHolders(timeout).thenCompose(all -> {
             ErasureQuery query = new ErasureQuery(adminClient, search, group, key.orElse(""), all, timeout);
             return hosting.eventPages(group).committedIndex().thenCompose(query::run);

@@ -11,7 +11,7 @@ public final class LeadershipEligibility {
 
     private LeadershipEligibility() {}
 
-    /** @param group that of the replica, or one of its parts if it is a shared log. The replica must run that part, and must not be loading another */
+    /** Returns whether a replica can lead {@code group}, which may be a part of its shared log. It must run that part, and must not be loading another. */
     public static boolean canLead(ReplicaStatus replica, String group) {
         return canLead(replica)
                 && replica.parts().stream().noneMatch(part -> part.state() == PartStatus.State.STARTING)

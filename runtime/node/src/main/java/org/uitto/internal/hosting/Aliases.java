@@ -49,8 +49,6 @@ public final class Aliases {
         }
     }
 
-    
-
     /** Reports each later removal. {@code listener} must not block. */
     void subscribeToRemovals(Consumer<GroupId> listener) {
         removalListeners.add(listener);

@@ -69,7 +69,7 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
                 .thenCompose(groups -> delete(StoredGroups.layoutId(name.value(), self.value()))
                         .thenCompose(done -> SharedLog.mayBeLog(name)
                                 ? this.<Void>run(unlisted -> SharedLogRecords.setListed(self, name, false, unlisted))
-                                : completedFuture(done))
+                                : completedFuture(null))
                         .thenCompose(done -> inTurn(groups, this::deleteGroup))
                         .thenCompose(done -> ReplicaDeletion.scrubJournal(environment))
                         .thenApply(done -> {

@@ -511,7 +511,8 @@ public final class TypePlacement {
         String text =
                 placed.group() + " is not added to " + placed.log() + " yet, so its commands wait: " + reason + ".";
         lookup.setWaiting(placed.group(), Optional.of(text));
-        if ((placed.refusal != null || environment.nanoTime() - placed.sinceNanos >= WARNING_DELAY.toNanos()) && !reason.equals(placed.warning)) {
+        if ((placed.refusal != null || environment.nanoTime() - placed.sinceNanos >= WARNING_DELAY.toNanos())
+                && !reason.equals(placed.warning)) {
             placed.warning = reason;
             environment.log().warn("{}", text);
         }

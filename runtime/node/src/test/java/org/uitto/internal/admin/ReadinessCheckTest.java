@@ -26,7 +26,9 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.node.internal.Remoting;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
@@ -113,9 +115,14 @@ class ReadinessCheckTest {
 
     /** @param toLose the number of requests that the leader does not receive */
     private static List<String> reasons(ReplicaStatus own, long recoveredIndex, AtomicInteger toLose) {
+        return reasons(own, recoveredIndex, toLose, status(Kind.LEADER, LAST, LAST, LAST));
+    }
+
+    private static List<String> reasons(
+            ReplicaStatus own, long recoveredIndex, AtomicInteger toLose, ReplicaStatus ofLeader) {
         ActorRef<GetReplicaStatus> leader = KIT.spawn(Behaviors.receiveMessage(request -> {
             if (toLose.getAndDecrement() <= 0) {
-                request.reply(status(Kind.LEADER, LAST, LAST, LAST));
+                request.reply(ofLeader);
             }
             return Behaviors.same();
         }));
@@ -173,5 +180,53 @@ class ReadinessCheckTest {
     @Test
     void doesNotCountEntriesThatWereCommittedBetweenTheTwoRequests() {
         assertEquals(List.of(), reasons(status(Kind.FOLLOWER, 2_000, 2_000, 2_000), 1_000));
+    }
+
+    private static ReplicaStatus ofLog(Kind kind, List<ViewStatus> views, List<PartStatus> parts) {
+        ReplicaStatus plain = status(kind, LAST, LAST, LAST);
+        return new ReplicaStatus(
+                plain.group(),
+                LAST,
+                false,
+                0,
+                "",
+                plain.failedEntities(),
+                Optional.empty(),
+                plain.oldVersions(),
+                views,
+                plain.release(),
+                parts);
+    }
+
+    private static List<String> reasonsWithViews(List<ViewStatus> own, ViewStatus ofLeader) {
+        return reasons(
+                ofLog(Kind.FOLLOWER, own, List.of()),
+                LAST,
+                new AtomicInteger(),
+                ofLog(Kind.LEADER, List.of(ofLeader), List.of()));
+    }
+
+    @Test
+    void tellsTheViewsOfTheTypesInASharedLogApart() {
+        ViewStatus ofUsers = new ViewStatus("User", "by-city", 1, 100, Optional.empty());
+        List<ViewStatus> own = List.of(ofUsers, new ViewStatus("Shop", "by-city", 2, 40, Optional.empty()));
+
+        assertEquals(
+                List.of("g: view by-city (version 2) of Shop is being built: 40 %."),
+                reasonsWithViews(own, new ViewStatus("Shop", "by-city", 1, 100, Optional.empty())));
+        assertEquals(List.of(), reasonsWithViews(own, new ViewStatus("User", "by-city", 2, 100, Optional.empty())));
+    }
+
+    @Test
+    void aFollowerCanLeadOnlyThePartsThatItRuns() {
+        for (PartStatus.State state : PartStatus.State.values()) {
+            ReplicaStatus follower =
+                    ofLog(Kind.FOLLOWER, List.of(), List.of(new PartStatus("entities-User", state, Optional.empty())));
+
+            assertEquals(
+                    state == PartStatus.State.RUNNING,
+                    LeadershipEligibility.canLead(follower, "entities-User"),
+                    state.name());
+        }
     }
 }

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -42,6 +43,8 @@ import org.uitto.backup.BackupChain;
 import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
+import org.uitto.backup.RestoreChoice;
+import org.uitto.backup.UnusableBackupException;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityErasure;
@@ -106,6 +109,13 @@ class SharedLogBackupTest {
         }
 
         try (NotebookCluster restored = cluster("restored", settings, "x", "y", "z")) {
+            BackupChain chain = BackupChain.endingWith(folder.resolve("last"));
+            RestoreChoice apart = new RestoreChoice(
+                    Map.of("entities-Kept", Set.of("x"), "entities-Plain", Set.of("x", "y")), OptionalInt.empty());
+            assertTrue(assertThrows(
+                            UnusableBackupException.class, () -> Restore.to(restored.config("x", ""), chain, apart))
+                    .toString()
+                    .contains("--members shared-main="));
             restore(restored, "x", "last");
             restored.startAll(ALL);
             ActorSystem<Void> system = restored.system("z");

@@ -57,6 +57,7 @@ import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.events.OfflinePurge;
 import org.uitto.replicated.internal.events.PageOutline;
+import org.uitto.replicated.internal.events.RetainedPartPage;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.messaging.MessageErasure;
 import org.uitto.replicated.internal.messaging.MessageTable;
@@ -67,6 +68,8 @@ import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.replicated.internal.release.ReleaseId;
 import org.uitto.replicated.internal.session.CommandTimestampReader;
+import org.uitto.replicated.internal.shared.SharedAddressing;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.replicated.internal.state.SnapshotCodec;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
@@ -313,6 +316,9 @@ class ArchitectureTest {
                             PageOutline.class,
                             CommandDigest.class,
                             OfflinePurge.class,
+                            RetainedPartPage.class,
+                            SharedLog.class,
+                            SharedAddressing.class,
                             SnapshotCodec.class,
                             ReleaseId.class,
                             CommandTimestampReader.class,

@@ -151,22 +151,12 @@ public final class ViewQuery<Value> {
         return with(range.withBounds(start, ViewKeys.concat(start, ViewRange.AFTER_ALL)));
     }
 
-    /**
-     * Returns the view. Not for users.
-     *
-     * @hidden
-     */
-    @InternalApi
+    /** Returns the view that this query reads. */
     public View<?, ?> view() {
         return reader.view();
     }
 
-    /**
-     * Returns whether a row with this key is within the prefixes and bounds. Not for users.
-     *
-     * @hidden
-     */
-    @InternalApi
+    /** Returns whether a row with this key is within the prefixes and bounds. */
     public boolean selects(Key key) {
         return range.contains(key.toBytes());
     }

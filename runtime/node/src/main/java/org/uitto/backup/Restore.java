@@ -31,6 +31,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.store.DataAtRest;
+import org.uitto.log.store.LogStore;
 import org.uitto.log.store.internal.SharedLogRecords;
 import org.uitto.platform.Platform;
 import org.uitto.settings.DatabaseSettings;
@@ -213,7 +214,8 @@ public final class Restore {
             write(system, group, done -> SharedLogRecords.setListed(self, group, true, done));
             parts.stream()
                     .map(GroupId::new)
-                    .forEach(part -> write(system, part, done -> SharedLogRecords.mark(self, part, done)));
+                    .forEach(part -> write(
+                            system, part, done -> SharedLogRecords.mark(LogStore.persistenceId(part, self, 1), done)));
         }
     }
 

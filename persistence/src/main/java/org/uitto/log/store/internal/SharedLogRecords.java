@@ -11,7 +11,6 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.store.LogStore;
 
 /** Writes what a node's journal records about shared logs, besides their data. No other actor may use the same persistence id meanwhile. */
 public final class SharedLogRecords extends LogJournalActor {
@@ -57,10 +56,10 @@ public final class SharedLogRecords extends LogJournalActor {
     }
 
     /** Returns an actor that writes the {@link PartMarker} of a part, unless it is there or the type is being retired, and stops. */
-    public static Props mark(NodeId node, GroupId part, CompletableFuture<Void> done) {
+    public static Props mark(String firstLogOfPart, CompletableFuture<Void> done) {
         PartMarker marker = new PartMarker();
         return props(
-                LogStore.persistenceId(part, node, 1),
+                firstLogOfPart,
                 marker,
                 events -> !events.contains(marker) && !events.contains(RETIREMENT_MARKER),
                 done);

@@ -29,6 +29,7 @@ import org.uitto.internal.census.NodeCensus;
 import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.log.store.LogStore;
 import org.uitto.log.store.internal.SharedLogRecords;
 
 /**
@@ -221,7 +222,10 @@ public final class TypePlacement {
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         environment.spawn(
-                SharedLogRecords.mark(environment.settings().node().orElseThrow(), part, done),
+                SharedLogRecords.mark(
+                        LogStore.persistenceId(
+                                part, environment.settings().node().orElseThrow(), 1),
+                        done),
                 "uitto-part-marker-" + environment.nextIncarnation());
         var unused = done.exceptionally(failure -> {
             environment

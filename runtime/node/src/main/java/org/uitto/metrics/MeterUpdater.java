@@ -41,6 +41,7 @@ final class MeterUpdater {
             Operations operations,
             Optional<NodeMeters> node,
             GroupMeterRegistry groups,
+            TransactionMeters transactions,
             Duration interval,
             Runnable removed) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
@@ -58,6 +59,7 @@ final class MeterUpdater {
                     .onMessageEquals(Poll.INSTANCE, () -> {
                         groups.overloaded(operations.overloads());
                         groups.updateTypes(operations.types().waitingHere().keySet());
+                        transactions.poll();
                         node.ifPresent(meters -> meters.poll(
                                 groups.isSettled(), unresponsive -> self.tell(new Unresponsive(unresponsive))));
                         return Behaviors.same();
@@ -69,6 +71,7 @@ final class MeterUpdater {
                     .onMessageEquals(Stop.INSTANCE, Behaviors::stopped)
                     .onSignal(PostStop.class, stopped -> {
                         groups.remove();
+                        transactions.remove();
                         node.ifPresent(NodeMeters::remove);
                         removed.run();
                         return Behaviors.same();

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.part.TransactionCounters;
 
 /**
  * Publishes Uitto's metrics of an actor system as Micrometer meters: {@code UittoMetrics.bind(system, registry)}.
@@ -76,6 +77,7 @@ public final class UittoMetrics implements AutoCloseable {
                         node,
                         new GroupMeterRegistry(
                                 common, isClient, observer, new RoleGauges(operations.expectedVoters()), maxGroups),
+                        new TransactionMeters(common, TransactionCounters.of(system)),
                         interval,
                         () -> removed.complete(true)),
                 "uitto-metrics-" + COUNT.incrementAndGet(),

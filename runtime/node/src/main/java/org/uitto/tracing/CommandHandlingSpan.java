@@ -52,6 +52,18 @@ final class CommandHandlingSpan implements Handling {
     }
 
     @Override
+    public Runnable step(String group, Object command, boolean isRead) {
+        Span step = tracer.spanBuilder(isRead ? "uitto.step.read" : "uitto.step.write")
+                .setParent(Context.root().with(span))
+                .setStartTimestamp(offsetNanos + times.now(), TimeUnit.NANOSECONDS)
+                .setAttribute(SpanAttributes.GROUP, group)
+                .setAttribute(SpanAttributes.NODE, place.node().value())
+                .setAttribute(SpanAttributes.COMMAND, command.getClass().getName())
+                .startSpan();
+        return () -> step.end(offsetNanos + times.now(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
     public void committed(long atIndex) {
         index = atIndex;
         span.setAttribute(SpanAttributes.INDEX, atIndex);

@@ -46,7 +46,11 @@ import org.uitto.Counter;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.internal.tracing.CommandTracer;
+import org.uitto.replicated.internal.tracing.CommandTracing;
 
 /** Tests the spans that three nodes and a client report to OpenTelemetry for a command. */
 @Timeout(120)
@@ -121,6 +125,28 @@ class TracesTest {
         Context.current().with(caller).wrap(work).run();
         caller.end();
         return caller;
+    }
+
+    @Test
+    void eachStepOfATransactionHasASpan() {
+        traceAll();
+        CommandTracer.Handling handling = CommandTracing.of(client)
+                .tracer()
+                .handled(
+                        new CommandTracer.CommandLocation(new GroupId("shared-main"), new NodeId("a"), 1, 1, 1),
+                        new byte[0]);
+
+        handling.step("entities-Owner", "read", true).run();
+        handling.step("entities-Pet", 1, false).run();
+        handling.ended("answered");
+
+        List<SpanData> spans = exporter.getFinishedSpanItems();
+        assertEquals(
+                List.of("uitto.step.read", "uitto.step.write", "uitto.handle"),
+                spans.stream().map(SpanData::getName).toList());
+        assertEquals(spans.get(2).getSpanId(), spans.get(1).getParentSpanId());
+        assertEquals("entities-Pet", spans.get(1).getAttributes().get(SpanAttributes.GROUP));
+        assertEquals("java.lang.Integer", spans.get(1).getAttributes().get(SpanAttributes.COMMAND));
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.uitto.spring;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.pattern.StatusReply.ErrorMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,16 @@ final class ProblemResponses {
             var response = response(409, "The value of " + duplicate.constraint() + " is already in use.", false);
             Objects.requireNonNull(response.getBody()).setProperty("constraint", duplicate.constraint());
             return response;
+        } else if (failure instanceof ReplicationException.Conflict) {
+            return response(409, "The data was changed by other requests at the same time.", isRead);
+        } else if (failure instanceof ReplicationException.Refused refused) {
+            return response(
+                    409,
+                    refused.reply().orElse("") instanceof StatusReply<?> status
+                                    && status.getError() instanceof ErrorMessage error
+                            ? String.valueOf(error.getMessage())
+                            : "The request is not possible in the present state.",
+                    false);
         } else if (failure instanceof ReplicationException.AlreadyHandled) {
             return response(409, "The request has already taken effect, but its result is not available.", false);
         } else if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {

@@ -15,12 +15,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.tracing.UittoTracing;
 
 /**
  * Starts an actor system from the properties {@code uitto.*} and {@code pekko.*}, and hosts each bean of type
- * {@link org.uitto.entity.Entity} or {@link org.uitto.ReplicatedActor} in it. Provides {@link ActorSystem}, {@link Raft} and
+ * {@link org.uitto.entity.Entity} or {@link org.uitto.ReplicatedActor} in it. Provides {@link ActorSystem}, {@link Raft}, {@link Transactions} and
  * {@link ClusterSharding} as beans. With {@code uitto.enabled=false}, it does nothing.
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
@@ -46,6 +47,17 @@ public final class UittoAutoConfiguration {
     @Bean
     ClusterSharding uittoClusterSharding(UittoNode node) {
         return ClusterSharding.get(node.system());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Transactions uittoTransactions(UittoNode node) {
+        return Transactions.of(node.system());
+    }
+
+    @Bean
+    SmartInitializingSingleton uittoTransactionalCheck(ConfigurableApplicationContext context) {
+        return new TransactionalCheck(context.getBeanFactory());
     }
 
     @Bean

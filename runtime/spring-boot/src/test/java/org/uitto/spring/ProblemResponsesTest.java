@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpMethod;
@@ -46,6 +49,11 @@ class ProblemResponsesTest {
             Map.entry(new ReplicationException.MemoryLimitReached(SECRET), 507),
             Map.entry(new ReplicationException.IdempotencyKeyReused(SECRET), 422),
             Map.entry(new ReplicationException.AlreadyHandled(SECRET), 409),
+            Map.entry(new ReplicationException.Conflict(SECRET), 409),
+            Map.entry(
+                    new ReplicationException.Refused(
+                            SECRET, 0, Optional.of(StatusReply.error(new IOException(SECRET)))),
+                    409),
             Map.entry(new ReplicationException.DuplicateKey(SECRET, "email"), 409),
             Map.entry(new ReplicationException.UniqueUnavailable(SECRET), 503),
             Map.entry(new ReplicationException.UnknownOutcome(SECRET), 504));
@@ -72,6 +80,17 @@ class ProblemResponsesTest {
             assertFalse(response.getHeaders().containsKey("Retry-After"));
             assertFalse(problem.toString().contains(SECRET));
         }
+    }
+
+    @Test
+    void showsTheErrorTextOfARefusedTransaction() throws Throwable {
+        var refused = new ReplicationException.Refused(SECRET, 1, Optional.of(StatusReply.error("No credit")));
+
+        assertEquals(
+                "No credit",
+                Objects.requireNonNull(
+                                responses.handle(refused, HttpMethod.POST).getBody())
+                        .getDetail());
     }
 
     @RestController

@@ -17,6 +17,7 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.annotation.DirtiesContext;
+import org.uitto.entity.transactions.Transactions;
 
 /** A web application on Spring Boot 3.5, whose production settings the annotation overrides. */
 @UittoTest(
@@ -57,6 +58,7 @@ class StarterTest {
         assertEquals("200 5", post("/counters/a?amount=3&key=2"));
 
         assertEquals("uitto", context.getBean(ActorSystem.class).name());
+        assertEquals("empty", context.getBean(Transactions.class).run(tx -> "empty"));
         assertFalse(Files.exists(Path.of("target/production")));
     }
 

@@ -181,6 +181,12 @@ class MetricsPageTest {
             assertEquals(Set.of("cluster", "node", "entity_type", "view", "version"), documented.remove(name));
         }
 
+        // Present only after a transaction; TransactionsTest checks them.
+        for (String outcome : List.of("commits", "refusals", "conflicts")) {
+            assertEquals(
+                    Set.of("cluster", "node", "group"), documented.remove("uitto_transaction_" + outcome + "_total"));
+        }
+
         await("all of " + documented.keySet()).until(() -> served().keySet().containsAll(documented.keySet()));
 
         assertEquals(documented, served());

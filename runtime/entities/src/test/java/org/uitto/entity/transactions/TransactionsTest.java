@@ -10,17 +10,25 @@ import static org.uitto.entity.transactions.TransactionCluster.balanceOf;
 import static org.uitto.entity.transactions.TransactionCluster.failureOf;
 import static org.uitto.entity.transactions.TransactionCluster.joined;
 
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -46,6 +54,7 @@ import org.uitto.entity.transactions.Account.Withdraw;
 import org.uitto.entity.transactions.Clinic.Owner;
 import org.uitto.entity.transactions.Clinic.Pet;
 import org.uitto.internal.testing.Waiting;
+import org.uitto.metrics.UittoMetrics;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.ReplicationException.Refused;
@@ -120,6 +129,20 @@ class TransactionsTest {
                         .filter(line -> line.startsWith("announcer"))
                         .toList());
         Waiting.await().until(() -> balanceOf(receiver) == 4);
+    }
+
+    @Test
+    void aToldCommandRepliesToItsActorAfterTheCommit() {
+        var rita = cluster.account("rita");
+        TestProbe<StatusReply<Long>> probe = TestProbe.create(cluster.client);
+        Supplier<CompletionStage<Done>> withdrawal =
+                () -> transactions.submit(tx -> tx.tell(rita, new Withdraw(1, probe.ref())));
+
+        assertMessage("The balance is 0", failureOf(withdrawal.get()));
+        rita.tell(new Credit(3));
+        joined(withdrawal.get());
+
+        assertEquals(2, probe.receiveMessage(TIMEOUT).getValue());
     }
 
     @Test
@@ -339,6 +362,57 @@ class TransactionsTest {
                         .stream()
                         .map(PartStatus::group)
                         .toList());
+    }
+
+    @Test
+    void metricsCountCommitsRefusalsAndConflicts() {
+        ActorSystem<Void> system = cluster.nodes.startClient("measured");
+        Transactions own = Transactions.of(system).withTimeout(TIMEOUT);
+        var pia = cluster.account("pia");
+        AtomicInteger attempts = new AtomicInteger();
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
+        for (int i = 0; i < 2; i++) {
+            failureOf(transfer(own, pia, cluster.account("quin"), 1));
+        }
+        own.run(tx -> {
+            tx.read(pia, GetBalance::new);
+            inFirst(attempts, () -> joined(pia.<Long>ask(replyTo -> new Deposit(1, replyTo), TIMEOUT)));
+            return tx.tell(pia, new Credit(1));
+        });
+
+        UittoMetrics metrics = UittoMetrics.bind(system, registry);
+        Waiting.await()
+                .untilAsserted(() -> assertEquals(
+                        List.of(1.0, 2.0, 1.0),
+                        Stream.of("commits", "refusals", "conflicts")
+                                .flatMap(name -> registry
+                                        .find("uitto.transaction." + name)
+                                        .tag("group", TransactionCluster.LOG)
+                                        .functionCounters()
+                                        .stream())
+                                .map(FunctionCounter::count)
+                                .toList()));
+        metrics.close();
+    }
+
+    @Test
+    void concurrentCallsTakeTurnsAndLoseNoUpdate() {
+        pets.create("counter", new Pet("counters", "0"));
+        ExecutorService threads = Executors.newFixedThreadPool(8);
+
+        IntStream.range(0, 32)
+                .mapToObj(i -> transactions.runAsync(
+                        threads,
+                        tx -> tx.update(
+                                Pet.KEY,
+                                "counter",
+                                old -> new Pet("counters", String.valueOf(Integer.parseInt(old.name()) + 1)))))
+                .toList()
+                .forEach(TransactionCluster::joined);
+
+        threads.shutdown();
+        assertEquals("32", pets.get("counter").orElseThrow().name());
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
@@ -27,6 +28,8 @@ import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
 import org.uitto.entity.records.Sequence;
+import org.uitto.entity.transactions.Transaction;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
@@ -52,6 +55,7 @@ public final class EntityRun {
     private final SeededRandom random;
     private final List<CompletionStage<?>> submitted = new ArrayList<>();
     private long commandCount;
+    private @Nullable Transactions transactions;
 
     EntityRun(EntityTypesCluster cluster, RunPlan plan) {
         this.cluster = cluster;
@@ -85,6 +89,34 @@ public final class EntityRun {
     /** Returns the records that a client has. Pass the results to {@link #await}. They may fail because of a fault. */
     public <T> Records<T> records(EntityTypeKey<RecordCommand<T>> typeKey) {
         return Records.of(cluster.system().system(), typeKey);
+    }
+
+    /**
+     * Returns the transactions that a client has, if the kit's settings have {@code uitto.entities.shared-log}. {@code run} lets time pass, and the result of
+     * {@code submit} goes to {@link #await}. They may fail because of a fault.
+     */
+    public Transactions transactions() {
+        if (transactions == null) {
+            transactions =
+                    Transactions.simulated(cluster.client(), (result, limit) -> world.runUntil(result::isDone, limit));
+        }
+        return transactions;
+    }
+
+    /** Runs a transaction with an idempotency key, and retries it until it has a result or is rejected. */
+    public <R> R transact(Function<Transaction, R> function) {
+        Transactions keyed = transactions().withIdempotencyKey("simulated-" + ++commandCount, "transaction");
+        long endNanos = world.nowNanos() + LIMIT.toNanos();
+        while (true) {
+            try {
+                return keyed.run(function);
+            } catch (ReplicationException failure) {
+                if (!isTransient(failure) || world.nowNanos() > endNanos) {
+                    throw failure;
+                }
+                world.runFor(RETRY_DELAY);
+            }
+        }
     }
 
     /** Returns a new instance of a client's sequence. The kit must have {@link Sequence#entity()}. */
@@ -166,16 +198,19 @@ public final class EntityRun {
     <T> CompletionStage<T> retry(Supplier<CompletionStage<T>> request) {
         return CompletionStageConverter.direct(request.get()).exceptionallyCompose(failure -> {
             Throwable cause = StageFailures.causeOf(failure);
-            boolean isTransient = cause instanceof TimeoutException
-                    || (cause instanceof ReplicationException.ViewUnavailable view && view.isBuilding())
-                    || (cause instanceof ReplicationException && !(cause instanceof ReplicationException.Rejected));
-            if (!isTransient) {
+            if (!isTransient(cause)) {
                 return CompletableFuture.failedFuture(cause);
             }
             CompletableFuture<Boolean> delay = new CompletableFuture<>();
             world.after(RETRY_DELAY, () -> delay.complete(true));
             return delay.thenCompose(elapsed -> retry(request));
         });
+    }
+
+    private static boolean isTransient(Throwable cause) {
+        return cause instanceof TimeoutException
+                || (cause instanceof ReplicationException.ViewUnavailable view && view.isBuilding())
+                || (cause instanceof ReplicationException && !(cause instanceof ReplicationException.Rejected));
     }
 
     EntityTypesCluster cluster() {

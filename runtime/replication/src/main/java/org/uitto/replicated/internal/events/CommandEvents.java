@@ -41,7 +41,7 @@ final class CommandEvents {
         this.buffer = input.getBuffer();
         while (input.position() < end) {
             int start = input.position();
-            PartFrame frame = PartFrame.isNext(input) ? PartFrame.enter(input) : null;
+            PartFrame frame = end - start >= Integer.BYTES && PartFrame.isNext(input) ? PartFrame.enter(input) : null;
             int blankCount = frame == null ? 0 : frame.blankCount(input);
             input.setPosition(start);
             String entity = blankCount > 0

@@ -7,6 +7,7 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.Envelope;
 
 /** A request of a transaction to its shared log; see {@code docs/internals/mechanisms/transactions.md}. Immutable. */
 public final class Transact implements Compound {
@@ -100,14 +101,30 @@ public final class Transact implements Compound {
         return InPart.keyOf(KEYS_PART, header.key);
     }
 
-    /** Returns the {@linkplain InPart#keyOf keys} of its different entities, and that of its idempotency key. */
+    /**
+     * Returns the mailbox in which a step waits. A query stays out of that of its part, where it would delay other transactions and durable messages. It
+     * shares one only with the transactions that have the same first entity.
+     */
+    public String mailboxOf(InPart step) {
+        if (step.value() instanceof Envelope) {
+            return step.key();
+        }
+        String first = steps.stream()
+                .filter(each -> each.value() instanceof Envelope)
+                .findFirst()
+                .map(InPart::key)
+                .orElse("");
+        return InPart.keyOf(step.part(), "query of " + first);
+    }
+
+    /** Returns the different mailboxes of its steps, and that of its idempotency key. */
     public List<String> participants() {
         List<String> known = participants;
         if (known == null) {
             known = new ArrayList<>(steps.size() + 1);
             Set<String> seen = steps.size() > FEW_STEPS ? new HashSet<>() : null;
             for (InPart step : steps) {
-                String key = step.key();
+                String key = mailboxOf(step);
                 if (seen == null ? !known.contains(key) : seen.add(key)) {
                     known.add(key);
                 }

@@ -25,6 +25,7 @@ import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.part.TransactionOutcome.NoReply;
 import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
@@ -50,6 +51,10 @@ final class TransactionHandler {
     private final PartRunners runners;
     private final ActorSystem<?> system;
     private final ActorRef<Object> ignored;
+
+    /** What {@link #ignored} is read as without remoting. */
+    private final ActorRef<Object> deadLetters;
+
     private @Nullable ValueCodec codec;
 
     TransactionHandler(Parts parts, PartRunners runners, ActorSystem<?> system) {
@@ -57,6 +62,7 @@ final class TransactionHandler {
         this.runners = runners;
         this.system = system;
         this.ignored = system.ignoreRef();
+        this.deadLetters = system.deadLetters();
     }
 
     /** Returns the first command that must precede one of the steps. A part expects one call for each entity and attempt. */
@@ -69,7 +75,9 @@ final class TransactionHandler {
         for (InPart step : request.values()) {
             Object first = seen == null || seen.add(step.key()) ? parts.prerequisite(state, step) : null;
             if (first != null) {
-                return first;
+                return first instanceof SharedLeadership.AwaitPart
+                        ? new SharedLeadership.AwaitPart(request.mailboxOf(step))
+                        : first;
             }
         }
         return null;
@@ -112,8 +120,14 @@ final class TransactionHandler {
                 state, keys, TransactionKeys.step(keys, request, reply, ignored).value());
     }
 
-    private Object replyOf(Decision<?, ?> decision) {
+    /** Returns the reply that goes to the caller of the transaction. */
+    private Step.@Nullable Reply replyStepOf(Decision<?, ?> decision) {
         Step.Reply reply = decision.replyTo(ignored);
+        return reply != null ? reply : decision.replyTo(deadLetters);
+    }
+
+    private Object replyOf(Decision<?, ?> decision) {
+        Step.Reply reply = replyStepOf(decision);
         return reply == null ? NoReply.INSTANCE : reply.message();
     }
 
@@ -233,14 +247,18 @@ final class TransactionHandler {
             }
             PartRunner runner = parts.runnerFor(state, step);
             Decision<Object, Object> own = decide(runner, step);
-            Step.Reply replyStep = own.replyTo(ignored);
-            Object reply = replyStep == null ? NoReply.INSTANCE : replyStep.message();
+            Step.Reply replyStep = replyStepOf(own);
+            // A told command may name an actor. Its reply counts too, and is sent after the commit.
+            Step.Reply verdict = replyStep != null || own.steps().isEmpty()
+                    ? replyStep
+                    : own.replyTo(ReplyTargets.of(step).orElse(null));
+            Object reply = verdict == null ? NoReply.INSTANCE : verdict.message();
             String unhandled = own.unhandledReason();
             if (unhandled == null && !own.isConsumed()) {
                 throw rejection(
                         step,
                         "was stashed, which a step cannot be. Reply with an error instead, or send the command with thenSend.");
-            } else if (unhandled != null && replyStep == null) {
+            } else if (unhandled != null && verdict == null) {
                 throw rejection(step, "was not handled: " + unhandled);
             }
             replies.add(reply);

@@ -101,6 +101,12 @@ final class FailSafeTracer implements CommandTracer {
         }
 
         @Override
+        public Runnable step(String group, Object command, boolean isRead) {
+            Runnable end = orElse(() -> {}, () -> handling.step(group, command, isRead));
+            return () -> attempt(end);
+        }
+
+        @Override
         public void committed(long index) {
             attempt(() -> handling.committed(index));
         }

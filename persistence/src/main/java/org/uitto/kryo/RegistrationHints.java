@@ -44,10 +44,10 @@ final class RegistrationHints {
             return "This ordering is made from functions: declare an object that extends Ordering with KryoSerializable instead.";
         } else if (!hasStableName(type)) {
             return "An anonymous, local or lambda class cannot be registered, because other nodes could not read back its"
-                    + " values: use a named class, preferably a record.";
+                    + " values: use a named class, preferably a Java record.";
         } else if (Throwable.class.isAssignableFrom(type)) {
             return "An exception cannot be registered: put its content in the message instead, such as String.valueOf(exception), or a"
-                    + " record of your own.";
+                    + " Java record of your own.";
         }
         boolean accepted = isRegistrable(type);
         String line = line(List.of(type));
@@ -59,7 +59,7 @@ final class RegistrationHints {
         return accepted
                 ? line
                 : "Its fields are not accessible, so registering it in the configuration is not enough: put its content in the message instead,"
-                        + " such as a string or a record of your own, or register it in a KryoRegistrar with a serializer of its own.";
+                        + " such as a string or a Java record of your own, or register it in a KryoRegistrar with a serializer of its own.";
     }
 
     /**

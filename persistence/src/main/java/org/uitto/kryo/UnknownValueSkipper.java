@@ -144,7 +144,7 @@ record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
             case RECORD -> {
                 int count = input.readVarInt(true);
                 if (count != schema.parts().size()) {
-                    throw new KryoException("A record has " + count + " components, but its schema has "
+                    throw new KryoException("A Java record has " + count + " components, but its schema has "
                             + schema.parts().size());
                 }
                 skipFields(kryo, input, schema, depth);

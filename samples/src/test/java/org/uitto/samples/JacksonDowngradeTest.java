@@ -78,7 +78,7 @@ class JacksonDowngradeTest {
     @Test
     void aFinishedRemovalAllowsADowngradeOnceItsAnnotationIsDeleted() throws Exception {
         startAndPay();
-        deploy("a", CURRENT, REMOVAL).awaitOutput("An earlier release of Uitto refuses them");
+        deploy("a", CURRENT, REMOVAL).awaitOutput("An earlier Uitto version refuses them");
         takeSnapshot();
         deploy("a", fifth, WITH_FEE).awaitOutput(REFUSAL);
 

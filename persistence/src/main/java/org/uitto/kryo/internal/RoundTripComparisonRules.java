@@ -265,7 +265,7 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
         for (FieldModel field : difference.fields()) {
             if (field.isSynthetic()) {
                 return found + " " + field.field().getDeclaringClass().getName()
-                        + " is an inner, local or anonymous class, and its enclosing instance and captured variables are not serialized. Make it a static nested class or a record.";
+                        + " is an inner, local or anonymous class, and its enclosing instance and captured variables are not serialized. Make it a static nested class or a Java record.";
             } else if (field.isTransient()) {
                 return found + " The field " + field.qualifiedName()
                         + " is transient, and no code was found that rebuilds it before each use."
@@ -298,7 +298,7 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
 
     private static String collectionRemedy(Class<?> type) {
         return type.getName()
-                + " is a collection, so only its elements are serialized. Use a record that holds the collection and"
+                + " is a collection, so only its elements are serialized. Use a Java record that holds the collection and"
                 + " the other fields, or register a serializer for it in a KryoRegistrar";
     }
 

@@ -62,7 +62,7 @@ public final class ValueBuilder {
             PrivateAccess.open(constructor);
             return constructor;
         } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("The record " + type.getName() + " has no canonical constructor", e);
+            throw new IllegalStateException("The Java record " + type.getName() + " has no canonical constructor", e);
         }
     }
 

@@ -154,7 +154,9 @@ public final class CompactOffsets {
             return sources;
         } catch (KryoException e) {
             throw new IllegalArgumentException(
-                    "The stored offset " + HexFormat.of().formatHex(bytes) + " is corrupt or from a later release.", e);
+                    "The stored offset " + HexFormat.of().formatHex(bytes)
+                            + " is corrupt or from a later Uitto version.",
+                    e);
         }
     }
 }

@@ -136,8 +136,8 @@ final class BackupReader {
         int version = ByteBuffer.wrap(header).getInt(magicBytes);
         if (version != BackupFormat.VERSION) {
             throw new UnusableBackupException(
-                    file + " has format version " + version + ", but this release of Uitto reads version "
-                            + BackupFormat.VERSION + ". Use the release that wrote it, or a later one.");
+                    file + " has format version " + version + ", but this Uitto version reads version "
+                            + BackupFormat.VERSION + ". Use the Uitto version that wrote it, or a later one.");
         }
     }
 

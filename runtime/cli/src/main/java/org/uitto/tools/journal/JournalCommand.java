@@ -66,10 +66,13 @@ public final class JournalCommand {
     @Command(
             name = "dump",
             description =
-                    "Prints every readable record as a line of JSON, in file order, including deleted events and older copies. Changes nothing. If the journal is corrupt, prints the locations on standard error and exits with 1.")
+                    "Prints every readable journal record as a line of JSON, in file order, including deleted events and older copies. Changes nothing. If the journal is corrupt, prints the locations on standard error and exits with 1.")
     int dump(
             @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
-            @Option(names = "--persistence-id", paramLabel = "ID", description = "Only records of this persistence id.")
+            @Option(
+                            names = "--persistence-id",
+                            paramLabel = "ID",
+                            description = "Only journal records of this persistence id.")
                     @Nullable
                     String persistenceId,
             @Option(

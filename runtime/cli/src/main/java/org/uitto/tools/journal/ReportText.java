@@ -24,7 +24,8 @@ final class ReportText {
             case NONE -> out.println("There is nothing to repair.");
             case MEND ->
                 out.println("No event is lost. The corrupt parts are rebuilt, and their old files are moved aside.");
-            case REWRITE -> out.println("The old files are moved aside, and all readable records are rewritten.");
+            case REWRITE ->
+                out.println("The old files are moved aside, and all readable journal records are rewritten.");
         }
         plan.lost()
                 .forEach(range -> out.println("Lost: " + range

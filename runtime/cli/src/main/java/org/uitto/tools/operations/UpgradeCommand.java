@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description = "Finalizes a rolling update: switches all groups to the newest protocol version, once all"
-                + " nodes run the new release. After that, a downgrade is no longer possible. Without --yes"
+                + " nodes run the new Uitto version. After that, a downgrade is no longer possible. Without --yes"
                 + " it only explains the consequences and checks the preconditions.")
 public final class UpgradeCommand extends ClusterCommand {
     private static final String CONSEQUENCES = """

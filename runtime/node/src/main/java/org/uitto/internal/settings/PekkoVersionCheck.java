@@ -32,7 +32,7 @@ public final class PekkoVersionCheck {
             throw new ConfigurationException("Uitto needs Apache Pekko 1.1 or later, but the class path has " + version
                     + ". Update all Pekko modules to the same newer version." + GUIDE);
         } else if (!version.startsWith("1.")) {
-            throw new ConfigurationException("This release of Uitto does not support Apache Pekko " + version
+            throw new ConfigurationException("This Uitto version does not support Apache Pekko " + version
                     + ", which is on the class path: it relies on internals of Pekko 1. Set all Pekko modules to the same version from 1.1 to 1.7."
                     + GUIDE);
         }

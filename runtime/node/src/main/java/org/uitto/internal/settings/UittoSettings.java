@@ -323,7 +323,7 @@ public record UittoSettings(
                         config,
                         path,
                         "\"" + text
-                                + "\" is not a protocol version of this release. Set it to auto, or to a whole number from 1 to "
+                                + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 1 to "
                                 + ProtocolVersion.PRESENT + "; see docs/operate/upgrade.md."));
     }
 

@@ -74,7 +74,7 @@ public abstract class ServiceCommand implements Callable<Integer> {
     @Option(
             names = "--upgrade",
             description =
-                    "Enable the newest protocol version for the data of a single node. Earlier releases can then no longer open it. For a cluster, use the upgrade command.")
+                    "Enable the newest protocol version for the data of a single node. Earlier Uitto versions can then no longer open it. For a cluster, use the upgrade command.")
     private boolean isUpgrading;
 
     @ArgGroup

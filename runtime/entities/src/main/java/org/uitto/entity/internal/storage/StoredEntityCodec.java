@@ -200,7 +200,7 @@ public final class StoredEntityCodec implements RewritableRecords {
 
     private static StoreException corrupt(String id, Exception cause) {
         return new StoreException(
-                StoreException.Kind.CORRUPT, "The record of entity \"" + id + "\" is corrupt: " + cause, cause);
+                StoreException.Kind.CORRUPT, "The stored entity \"" + id + "\" is corrupt: " + cause, cause);
     }
 
     private static @Nullable ImportOffset readImportOffset(int flags, Input input) {

@@ -147,7 +147,7 @@ public final class RemovedFields {
                         field.text(),
                         isOfKryo(field)
                                 ? "To restore that field, roll back the application before you downgrade Uitto."
-                                : "An earlier release of Uitto refuses them, and needs the state of a peer without this removal.");
+                                : "An earlier Uitto version refuses them, and needs the state of a peer without this removal.");
     }
 
     private Stream<Omission> removedFrom(List<Used> used) {

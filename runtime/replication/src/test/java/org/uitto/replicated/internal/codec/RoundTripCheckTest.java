@@ -289,8 +289,8 @@ final class RoundTripCheckTest {
                 arguments(
                         after(new OwnedList(), list -> list.owner = "a"),
                         "OwnedList.owner, a becomes null",
-                        "Use a record"),
-                arguments(after(new Ring(), ring -> ring.capacity = 3), "its field capacity", "Use a record"),
+                        "Use a Java record"),
+                arguments(after(new Ring(), ring -> ring.capacity = 3), "its field capacity", "Use a Java record"),
                 arguments(new Cents(1), "Box.content.amount, 100 becomes 10000", "pass it on unchanged"),
                 arguments(Set.of(new PackagePrivate(1)), "PackagePrivate is not found again", "equals and hashCode"),
                 arguments(Map.of(new Digest(new byte[1]), 1), "Digest is not found again", "equals and hashCode"),

@@ -5,6 +5,7 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 import com.google.common.io.Closer;
 import com.google.common.io.MoreFiles;
 import com.google.common.math.Quantiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,67 +15,56 @@ import java.util.regex.Pattern;
 import org.uitto.samples.journals.PostgresqlServer;
 
 /**
- * The wallets in plain SQL: a primary and two standbys, of which one must have flushed each commit. The client is {@code pgbench},
+ * A primary and two standbys, of which one must have flushed each commit. The client is {@code pgbench},
  * which takes less CPU time than a Java application would.
  */
-final class ReplicatedPostgresql implements ServiceBenchmark.Service {
-    private static final int MAX_CONNECTIONS = 64;
-    private static final int FIXED_RATE_CONNECTIONS = 16;
+final class ReplicatedPostgresql implements Closeable {
+    static final int MAX_CONNECTIONS = 64;
+    static final String DEFAULT_DATABASE = "postgres";
+
     private static final Pattern THROUGHPUT = Pattern.compile("tps = ([\\d.]+)");
-
-    private static final String SCHEMA = """
-            CREATE TABLE wallet AS SELECT id, 0::bigint cents, 0::bigint seq FROM generate_series(1, %s) id;
-            ALTER TABLE wallet ADD PRIMARY KEY (id);
-            CREATE TABLE event (id int, seq bigint, cents bigint);
-            ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (*)';
-            SELECT pg_reload_conf();
-            """.formatted(ServiceLoad.WALLETS);
-
-    private static final String DEPOSIT = """
-            \\set id random(1, %s)
-            WITH changed AS (UPDATE wallet SET cents = cents + 1, seq = seq + 1 WHERE id = :id RETURNING id, seq)
-            INSERT INTO event SELECT id, seq, 1 FROM changed;
-            """.formatted(ServiceLoad.WALLETS);
 
     private final Closer servers = Closer.create();
     private final PostgresqlServer primary;
 
-    ReplicatedPostgresql() throws IOException, InterruptedException {
+    /** Starts the servers, with further lines for their {@code postgresql.conf}. */
+    ReplicatedPostgresql(String... settings) throws IOException, InterruptedException {
         primary = PostgresqlServer.start(
                 PostgresqlServer.programs()
                         .orElseThrow(
                                 () -> new IllegalStateException(
-                                        "PostgreSQL is not in /usr/lib/postgresql. Install the package postgresql, or pass --no-postgresql.")));
+                                        "PostgreSQL is not in /usr/lib/postgresql. Install the package postgresql, or pass --no-postgresql.")),
+                settings);
         servers.register(primary::close);
         servers.register(primary.startStandby()::close);
         servers.register(primary.startStandby()::close);
-        sql(SCHEMA);
+        sql(DEFAULT_DATABASE, "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (*)';\nSELECT pg_reload_conf();");
         waitAtMost(Duration.ofMinutes(1))
-                .until(() -> sql("SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'")
+                .until(() -> sql(
+                                DEFAULT_DATABASE,
+                                "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'")
                         .lines()
                         .anyMatch("2"::equals));
     }
 
-    private String sql(String statements) throws IOException, InterruptedException {
-        return primary.administer("psql --no-psqlrc --no-align --tuples-only --set=ON_ERROR_STOP=1", statements);
+    String sql(String database, String statements) throws IOException, InterruptedException {
+        return primary.administer(
+                "psql --no-psqlrc --no-align --tuples-only --set=ON_ERROR_STOP=1 " + database, statements);
     }
 
-    @Override
-    public String name() {
-        return "PostgreSQL";
+    /** Runs a shell command in which PostgreSQL's programs connect to the primary. */
+    void administer(String command) throws IOException, InterruptedException {
+        primary.administer(command, "");
     }
 
-    @Override
-    public ServiceLoad.Turn run(ServiceLoad load, int seconds) throws IOException, InterruptedException {
-        String clients = load.isFixedRate()
-                ? FIXED_RATE_CONNECTIONS + " --rate=" + load.amount()
-                : Integer.toString(Math.min(load.amount(), MAX_CONNECTIONS));
+    /** Runs {@code pgbench} with {@code script} as its input, and fails if a transaction does. */
+    Turn pgbench(String arguments, String script, int seconds) throws IOException, InterruptedException {
         Path logs = Files.createTempDirectory("uitto-pgbench-");
         try {
             String output = primary.administer(
-                    "pgbench --no-vacuum --protocol=prepared --file=- --log --log-prefix='%s' --time=%s --client=%s"
-                            .formatted(logs.resolve("log"), seconds, clients),
-                    DEPOSIT);
+                    "pgbench --protocol=prepared --log --log-prefix='%s' --time=%s %s"
+                            .formatted(logs.resolve("log"), seconds, arguments),
+                    script);
             Matcher throughput = THROUGHPUT.matcher(output);
             if (!throughput.find()) {
                 throw new IOException("pgbench has printed no throughput:\n" + output);
@@ -82,10 +72,11 @@ final class ReplicatedPostgresql implements ServiceBenchmark.Service {
             double[] millis = Files.readAllLines(MoreFiles.listFiles(logs).get(0)).stream()
                     .mapToDouble(line -> Long.parseLong(line.split(" ", -1)[2]) / 1e3)
                     .toArray();
-            return new ServiceLoad.Turn(
+            return new Turn(
                     Double.parseDouble(throughput.group(1)),
                     Quantiles.median().compute(millis),
-                    Quantiles.percentiles().index(99).compute(millis));
+                    Quantiles.percentiles().index(99).compute(millis),
+                    0);
         } finally {
             MoreFiles.deleteRecursively(logs);
         }

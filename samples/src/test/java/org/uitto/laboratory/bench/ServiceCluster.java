@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.MoreFiles;
 import com.typesafe.config.ConfigUtil;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -12,12 +13,19 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 import org.HdrHistogram.Histogram;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** Three {@link ServiceNode} processes with only {@code uitto.conf}. Each sends a third of the load, and exits with this process. */
-final class ServiceCluster implements ServiceBenchmark.Service {
+/** Three {@link ServiceProcess} nodes with only {@code uitto.conf} and a shared log. Each sends a third of the load, and exits with this process. */
+final class ServiceCluster implements Closeable {
     static final int NODES = 3;
+
+    /** A load that the nodes divide among themselves. */
+    interface Load {
+        /** Returns the request for one node, without the seconds. */
+        String partOf(int node);
+    }
 
     private static final String SETTINGS = """
             include required(classpath("uitto.conf"))
@@ -27,9 +35,12 @@ final class ServiceCluster implements ServiceBenchmark.Service {
     private final String name;
     private final Path folder = Files.createTempDirectory("uitto-service-");
     private final List<Process> nodes = new ArrayList<>();
+    private final double startSeconds;
+    private boolean hasFailedCalls;
 
-    /** Starts the nodes, and prints how long it takes until every type has acknowledged a write from each. */
-    ServiceCluster(String name, String classPath, List<String> jvmOptions, int typeCount) throws IOException {
+    /** Starts the nodes, and prints how long it takes until every type has replied to each. {@code main} gets the settings, and then {@code arguments}. */
+    ServiceCluster(String name, String classPath, List<String> jvmOptions, Class<?> main, String... arguments)
+            throws IOException {
         this.name = name;
         List<Integer> ports = List.copyOf(LoopbackPorts.free(NODES));
         long startNanos = System.nanoTime();
@@ -41,9 +52,9 @@ final class ServiceCluster implements ServiceBenchmark.Service {
             command.addAll(List.of(
                     "-cp",
                     classPath,
-                    ServiceNode.class.getName(),
-                    SETTINGS.formatted(node, data, ports.get(0), ports.get(1), ports.get(2)),
-                    Integer.toString(typeCount)));
+                    main.getName(),
+                    SETTINGS.formatted(node, data, ports.get(0), ports.get(1), ports.get(2))));
+            command.addAll(List.of(arguments));
             nodes.add(new ProcessBuilder(command)
                     .redirectError(logOf(node).toFile())
                     .start());
@@ -51,12 +62,12 @@ final class ServiceCluster implements ServiceBenchmark.Service {
         for (int node = 0; node < NODES; node++) {
             replyOf(node);
         }
+        startSeconds = (System.nanoTime() - startNanos) / 1e9;
         System.out.printf(
                 Locale.ROOT,
-                "%s serves %d types after %.1f s, and %.1f s of CPU time for each node. Processes: %s, logs: %s%n",
+                "%s serves after %.1f s, and %.1f s of CPU time for each node. Processes: %s, logs: %s%n",
                 name,
-                typeCount,
-                (System.nanoTime() - startNanos) / 1e9,
+                startSeconds,
                 nodes.stream()
                                 .mapToLong(node -> node.info()
                                         .totalCpuDuration()
@@ -69,29 +80,43 @@ final class ServiceCluster implements ServiceBenchmark.Service {
                 folder);
     }
 
-    @Override
-    public String name() {
+    String name() {
         return name;
     }
 
-    @Override
-    public ServiceLoad.Turn run(ServiceLoad load, int seconds) throws IOException {
-        for (int node = 0; node < NODES; node++) {
-            nodes.get(node)
-                    .outputWriter(UTF_8)
-                    .append(load.partOf(node) + " " + seconds + "\n")
-                    .flush();
-        }
+    double startSeconds() {
+        return startSeconds;
+    }
+
+    Turn run(Load load, int seconds) throws IOException {
         long perSecond = 0;
+        long failedCount = 0;
         Histogram nanos = new Histogram(3);
-        for (int node = 0; node < NODES; node++) {
-            String[] reply = replyOf(node).split(" ", -1);
-            perSecond += Long.parseLong(reply[1]);
+        for (String[] reply : ask(node -> load.partOf(node) + " " + seconds)) {
+            perSecond += Long.parseLong(reply[0]);
+            failedCount += Long.parseLong(reply[1]);
             nanos.add(Histogram.decodeFromByteBuffer(
                     ByteBuffer.wrap(Base64.getDecoder().decode(reply[2])), 0));
         }
-        return new ServiceLoad.Turn(
-                perSecond, nanos.getValueAtPercentile(50) / 1e6, nanos.getValueAtPercentile(99) / 1e6);
+        hasFailedCalls |= failedCount > 0;
+        return new Turn(
+                perSecond, nanos.getValueAtPercentile(50) / 1e6, nanos.getValueAtPercentile(99) / 1e6, failedCount);
+    }
+
+    /** Sends each node its request, and returns the words of their replies. */
+    List<String[]> ask(IntFunction<String> requests) throws IOException {
+        for (int node = 0; node < NODES; node++) {
+            nodes.get(node)
+                    .outputWriter(UTF_8)
+                    .append(requests.apply(node) + "\n")
+                    .flush();
+        }
+        List<String[]> replies = new ArrayList<>();
+        for (int node = 0; node < NODES; node++) {
+            replies.add(
+                    replyOf(node).substring(PerformanceProcess.REPLY.length()).split(" ", -1));
+        }
+        return replies;
     }
 
     private String replyOf(int node) throws IOException {
@@ -107,10 +132,10 @@ final class ServiceCluster implements ServiceBenchmark.Service {
         return folder.resolve("n" + node + ".log");
     }
 
-    /** Stops the nodes, and keeps their logs if one has failed. */
+    /** Stops the nodes, and keeps their logs if a node or a call has failed. */
     @Override
     public void close() throws IOException {
-        boolean hasFailed = !nodes.stream().allMatch(Process::isAlive);
+        boolean hasFailed = hasFailedCalls || !nodes.stream().allMatch(Process::isAlive);
         nodes.forEach(node -> node.destroyForcibly().onExit().join());
         if (!hasFailed) {
             MoreFiles.deleteRecursively(folder);

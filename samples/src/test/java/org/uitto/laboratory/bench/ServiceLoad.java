@@ -10,13 +10,10 @@ import java.util.regex.Pattern;
  * @param amount the commands per second if {@code isFixedRate}, otherwise the commands in flight
  * @param typeCount the entity types among which the wallets are divided
  */
-record ServiceLoad(boolean isFixedRate, int amount, int typeCount) {
+record ServiceLoad(boolean isFixedRate, int amount, int typeCount) implements ServiceCluster.Load {
     static final int WALLETS = 100_000;
 
     private static final Pattern SYNTAX = Pattern.compile("(\\d{1,7})(/s)?:([1-9]\\d{0,3})");
-
-    /** The result of one turn. At a fixed rate, latency counts from the time at which a command was due. */
-    record Turn(double perSecond, double p50Millis, double p99Millis) {}
 
     /** Parses {@code 48:8} or {@code 1000/s:8}. */
     static ServiceLoad parse(String text) {
@@ -31,7 +28,8 @@ record ServiceLoad(boolean isFixedRate, int amount, int typeCount) {
     }
 
     /** Returns the part that one node sends, in the syntax of {@link #parse}. */
-    String partOf(int node) {
+    @Override
+    public String partOf(int node) {
         return (amount + node) / ServiceCluster.NODES + (isFixedRate ? "/s:" : ":") + typeCount;
     }
 

@@ -1,25 +1,15 @@
 package org.uitto.laboratory.bench;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.typesafe.config.ConfigFactory;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
@@ -30,11 +20,8 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** A process of a {@link ServiceCluster}. It hosts the wallets, and sends the load that each input line names. */
-final class ServiceNode {
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
-
+/** A node of the {@link ServiceBenchmark}. It hosts the wallets, and sends the load that each input line names. */
+final class ServiceNode implements ServiceProcess.Application {
     record Deposit(long cents, ActorRef<Balance> replyTo) implements KryoSerializable {}
 
     record Deposited(long cents) implements KryoSerializable {}
@@ -65,9 +52,8 @@ final class ServiceNode {
     private final ClusterSharding sharding;
     private final List<EntityTypeKey<Deposit>> types;
 
-    private ServiceNode(String settings, int typeCount) {
-        system =
-                ActorSystem.create(Behaviors.empty(), "uitto", ConfigFactory.load(ConfigFactory.parseString(settings)));
+    private ServiceNode(ActorSystem<Void> system, int typeCount) {
+        this.system = system;
         sharding = ClusterSharding.get(system);
         types = IntStream.range(0, typeCount)
                 .mapToObj(type -> EntityTypeKey.create(Deposit.class, "Wallet" + type))
@@ -75,42 +61,22 @@ final class ServiceNode {
         types.forEach(type -> sharding.init(Entity.of(type, context -> new Wallet())));
     }
 
-    /** Arguments: the settings and the number of types. Replies once all types have acknowledged a write, and then to each line. */
+    /** Arguments: the settings and the number of types. */
     public static void main(String[] arguments) {
-        try {
-            ServiceNode node = new ServiceNode(arguments[0], Integer.parseInt(arguments[1]));
-            node.types.stream()
-                    .map(type -> node.firstDeposit(type, System.nanoTime()).toCompletableFuture())
-                    .toList()
-                    .forEach(CompletableFuture::join);
-            System.out.println(PerformanceProcess.REPLY);
-            BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-            for (String line = input.readLine(); line != null; line = input.readLine()) {
-                String[] words = line.split(" ", -1);
-                Latencies.Phase phase = node.run(ServiceLoad.parse(words[0]), Integer.parseInt(words[1]));
-                System.out.println(PerformanceProcess.REPLY + phase.perSecond() + " " + encode(phase.latencyNanos()));
-            }
-        } catch (Exception e) {
-            System.err.println("A node of the service benchmark failed: " + e);
-        } finally {
-            Runtime.getRuntime().halt(0);
-        }
+        ServiceProcess.serve(arguments[0], system -> new ServiceNode(system, Integer.parseInt(arguments[1])));
     }
 
-    /** Retries, because the other nodes may not have started yet. */
-    private CompletionStage<Balance> firstDeposit(EntityTypeKey<Deposit> type, long startNanos) {
-        return deposit(type, 0)
-                .exceptionallyComposeAsync(
-                        failure -> System.nanoTime() - startNanos < START_TIMEOUT.toNanos()
-                                ? firstDeposit(type, startNanos)
-                                : CompletableFuture.failedFuture(failure),
-                        system.executionContext());
+    @Override
+    public List<Supplier<CompletionStage<?>>> firstRequests() {
+        return types.stream()
+                .<Supplier<CompletionStage<?>>>map(type -> () -> deposit(type, 0))
+                .toList();
     }
 
-    private static String encode(Histogram histogram) {
-        ByteBuffer bytes = ByteBuffer.allocate(histogram.getNeededByteBufferCapacity());
-        int length = histogram.encodeIntoByteBuffer(bytes);
-        return Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length));
+    /** Handles a load and its seconds, and fails if one of its commands does. */
+    @Override
+    public String handle(String[] request) throws Exception {
+        return ServiceProcess.describe(run(ServiceLoad.parse(request[0]), Integer.parseInt(request[1])), 0);
     }
 
     private Latencies.Phase run(ServiceLoad load, int seconds) throws Exception {
@@ -154,6 +120,7 @@ final class ServiceNode {
     }
 
     private CompletionStage<Balance> deposit(EntityTypeKey<Deposit> type, int wallet) {
-        return sharding.entityRefFor(type, "w" + wallet).ask(replyTo -> new Deposit(1, replyTo), TIMEOUT);
+        return sharding.entityRefFor(type, "w" + wallet)
+                .ask(replyTo -> new Deposit(1, replyTo), ServiceProcess.TIMEOUT);
     }
 }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -87,8 +88,8 @@ public final class PostgresqlServer implements AutoCloseable {
         return name.matches("\\d+(\\.\\d+)?") ? Double.parseDouble(name) : 0;
     }
 
-    /** Initializes the data directory and starts the server with its defaults, so fsync is on. */
-    public static PostgresqlServer start(Path programs) throws IOException, InterruptedException {
+    /** Initializes the data directory and starts the server with its defaults, so fsync is on. {@code settings} are further lines of {@code postgresql.conf}. */
+    public static PostgresqlServer start(Path programs, String... settings) throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("uitto-postgresql-");
         List<String> asUser = asOrdinaryUser(folder);
         Path data = folder.resolve("data");
@@ -101,6 +102,7 @@ public final class PostgresqlServer implements AutoCloseable {
                 "--auth=trust",
                 "--encoding=UTF8",
                 "--locale=C");
+        Files.write(data.resolve("postgresql.conf"), List.of(settings), StandardOpenOption.APPEND);
         PostgresqlServer server = serve(programs, folder, asUser);
         server.administer(COMMANDS.lineWith("createuser"), PASSWORD + "\n" + PASSWORD + "\n");
         return server;

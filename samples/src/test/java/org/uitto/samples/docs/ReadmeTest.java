@@ -3,6 +3,7 @@ package org.uitto.samples.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.View;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
@@ -26,7 +28,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** Runs the command and the query of README.md. */
+/** Runs the command, the query and the transaction of README.md. */
 @Tag("thorough")
 class ReadmeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -58,8 +60,9 @@ class ReadmeTest {
     }
 
     @Test
-    void theQueryListsTheRichestWalletFirst(@TempDir Path folder) throws IOException {
-        Config settings = OneNode.patientSettings(folder, LoopbackPorts.one());
+    void theExamplesGiveTheirResults(@TempDir Path folder) throws IOException {
+        Config settings = ConfigFactory.parseString("uitto.entities.shared-log = main")
+                .withFallback(OneNode.patientSettings(folder, LoopbackPorts.one()));
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "readme", settings);
         try {
             View<Wallet.Balance, Long> byBalance = View.of(
@@ -83,6 +86,17 @@ class ReadmeTest {
                     join(tenRichest).rows().stream()
                             .map(row -> row.entityId() + " " + row.value())
                             .toList());
+
+            var anna = sharding.entityRefFor(Wallet.KEY, "anna");
+            var bert = sharding.entityRefFor(Wallet.KEY, "bert");
+            CompletionStage<Wallet.Balance> left = Transactions.of(system).submit(tx -> {
+                tx.write(bert, (ActorRef<Wallet.Balance> replyTo) -> new Wallet.Deposit(30, replyTo));
+                return tx.write(anna, replyTo -> new Wallet.Deposit(-30, replyTo));
+            });
+            assertEquals(new Wallet.Balance(70), join(left));
+            assertEquals(
+                    new Wallet.Balance(280),
+                    join(bert.<Wallet.Balance>ask(replyTo -> new Wallet.Deposit(0, replyTo), TIMEOUT)));
         } finally {
             system.terminate();
             join(system.getWhenTerminated());

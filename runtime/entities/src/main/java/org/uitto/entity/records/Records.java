@@ -176,11 +176,6 @@ public final class Records<T> {
      */
     public CompletionStage<Optional<T>> update(String id, UnaryOperator<T> change) {
         requireNoTransaction();
-        return updateAlone(id, change);
-    }
-
-    /** Like {@link #update}, but also inside the function of a transaction, of which it is no part. */
-    CompletionStage<Optional<T>> updateAlone(String id, UnaryOperator<T> change) {
         return write(id, change, Optional.empty(), stored -> stored);
     }
 

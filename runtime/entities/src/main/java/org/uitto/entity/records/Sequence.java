@@ -8,9 +8,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
-import org.uitto.entity.EntityContext;
+import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.kryo.KryoSerializable;
+import org.uitto.entity.records.SequenceBehavior.Reserve;
 import org.uitto.replicated.InvalidArgumentException;
 
 /**
@@ -22,39 +22,35 @@ public final class Sequence {
     /** The number of ids that one write reserves. */
     public static final int BLOCK_SIZE = 100;
 
+    /** How many numbers each restore or recovery skips, because they may have been given out. */
+    public static final long SKIPPED_BY_RESTORE = 100_000_000;
+
     /** The name of the entity type that stores all sequences. */
     public static final String TYPE_NAME = "UittoSequence";
 
     private static final long MAX_FIRST = 1L << 62;
-    private static final EntityTypeKey<RecordCommand<Reserved>> KEY = RecordBehavior.typeKey(TYPE_NAME);
+    private static final EntityTypeKey<Reserve> KEY = EntityTypeKey.create(Reserve.class, TYPE_NAME);
 
-    /** The stored state of a sequence: all numbers below {@code end} are taken. Its name is stored. */
-    record Reserved(long end) implements KryoSerializable {}
+    /** Only for the timeout, the executor and the errors of its calls. */
+    private final Records<?> calls;
 
-    private static final class ReservedBehavior extends RecordBehavior<Reserved> {
-        ReservedBehavior(EntityContext<RecordCommand<Reserved>> context) {
-            super(context);
-        }
-    }
-
-    private final Records<Reserved> records;
-    private final String name;
+    private final EntityRef<Reserve> ref;
 
     // The unused numbers of the current block, from next to end, exclusive. All three are guarded by this.
     private long next;
     private long end;
-    private @Nullable CompletableFuture<Reserved> reservation;
+    private @Nullable CompletableFuture<Long> reservation;
 
-    private Sequence(Records<Reserved> records, String name, long first) {
-        this.records = records;
-        this.name = name;
+    private Sequence(ActorSystem<?> system, String name, long first) {
+        this.ref = ClusterSharding.get(system).entityRefFor(KEY, name);
+        this.calls = Records.of(system, RecordBehavior.typeKey(TYPE_NAME));
         this.next = first;
         this.end = first;
     }
 
     /** Returns the entity type that stores all sequences, for {@link ClusterSharding#init}. */
     public static Entity<?, ?> entity() {
-        return Entity.of(KEY, ReservedBehavior::new);
+        return Entity.of(KEY, context -> new SequenceBehavior());
     }
 
     /** Returns the sequence with a name of 1 to 1,000 characters. It starts at 1. */
@@ -72,8 +68,7 @@ public final class Sequence {
             throw new InvalidArgumentException(
                     "The first number of a sequence must be from 0 to " + MAX_FIRST + ", but is " + first);
         }
-        ClusterSharding.get(system).entityRefFor(KEY, name); // Refuses an invalid name at once.
-        return new Sequence(Records.of(system, KEY), name, first);
+        return new Sequence(system, name, first);
     }
 
     /** Returns an unused number. If a block has to be reserved, it fails like {@link Records#update}; calling it again is always safe. */
@@ -81,7 +76,7 @@ public final class Sequence {
         if (next < end) {
             return completedFuture(next++);
         }
-        CompletableFuture<Reserved> pending = reservation;
+        CompletableFuture<Long> pending = reservation;
         if (pending == null || pending.isDone()) {
             pending = reserve(end).thenApply(this::use).toCompletableFuture();
             reservation = pending;
@@ -94,22 +89,21 @@ public final class Sequence {
         CompletableFuture<Long> number = next().toCompletableFuture();
         return number.isDone() && !number.isCompletedExceptionally()
                 ? number.join()
-                : records.blocking().await(timeout -> number);
+                : calls.blocking().await(timeout -> number);
     }
 
-    private synchronized Reserved use(Reserved reserved) {
-        end = reserved.end();
+    private synchronized long use(long blockEnd) {
+        end = blockEnd;
         next = end - BLOCK_SIZE;
-        return reserved;
+        return end;
     }
 
     /** Reserves a block at or above {@code lowest}. If its outcome is unknown, the block stays unused. */
-    private CompletionStage<Reserved> reserve(long lowest) {
-        return records.updateAlone(name, old -> new Reserved(Math.addExact(Math.max(old.end(), lowest), BLOCK_SIZE)))
+    private CompletionStage<Long> reserve(long lowest) {
+        // On the executor, so that it is never a part of the caller's transaction.
+        return calls.run(call -> completedFuture(lowest)
                 .thenComposeAsync(
-                        stored -> stored.isPresent()
-                                ? completedFuture(stored.get())
-                                : records.create(name, new Reserved(lowest)).thenCompose(isNew -> reserve(lowest)),
-                        records.options.executor()); // Never in the function of a transaction.
+                        from -> ref.<Long>ask(replyTo -> new Reserve(from, replyTo), calls.options.timeout()),
+                        calls.options.executor()));
     }
 }

@@ -47,6 +47,8 @@ final class EntityInvoker<Command> {
     /** Null unless this node leads. */
     private @Nullable ActivationHandler<Command> activations;
 
+    private List<Integer> restoreIds = List.of();
+
     EntityInvoker(
             StateMachineContext context,
             EntityTypeKey<Command> key,
@@ -66,6 +68,10 @@ final class EntityInvoker<Command> {
 
     void onLeadership(@Nullable ActivationHandler<Command> ofTerm) {
         activations = ofTerm;
+    }
+
+    void onRestores(List<Integer> ids) {
+        restoreIds = ids;
     }
 
     /** Activates an entity for one command. */
@@ -223,6 +229,7 @@ final class EntityInvoker<Command> {
             if (leader != null) {
                 instance.actor().onMessage(command);
             }
+            instance.runner().giveRestores(restoreIds);
             return instance.runner().handle(entity.life(), command, defaultPersistenceId(), this::readBack);
         }
 

@@ -398,8 +398,11 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             onSignal(entities, signaled.signal());
         } else if (notice instanceof ReplicaNotice.Elected elected) {
             mailboxes = (Mailboxes<EntityCommand<Command>>) elected.mailboxes();
-        } else if (notice instanceof ReplicaNotice.LineageChanged changed && rebuilds != null) {
-            rebuilds.onHistory(changed.historyId());
+        } else if (notice instanceof ReplicaNotice.LineageChanged changed) {
+            invoker.onRestores(changed.restoreIds());
+            if (rebuilds != null) {
+                rebuilds.onHistory(changed.historyId());
+            }
         } else if (notice instanceof ReplicaNotice.Stopped) {
             onStopped(entities);
             unique.onStateDiscarded();

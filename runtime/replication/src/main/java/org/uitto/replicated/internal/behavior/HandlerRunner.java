@@ -15,6 +15,7 @@ import org.uitto.replicated.FinalStateAware;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.RestoreAware;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.codec.SerializedEvent;
@@ -191,6 +192,13 @@ public final class HandlerRunner<Command, Event, State> {
         new MutationCheck<>(behavior.getClass(), isolation, this::isDeleted)
                 .require(state, given, changes, command, call.events);
         return call;
+    }
+
+    /** Passes the group's restores to a behavior that asks for them. */
+    public void giveRestores(List<Integer> ids) {
+        if (behavior instanceof RestoreAware aware) {
+            aware.onRestores(ids);
+        }
     }
 
     /** Calls the command handler, and freezes what leaves it. */

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.machine;
 
+import java.util.List;
 import org.uitto.log.Lineage;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.internal.effect.Decision;
@@ -26,6 +27,14 @@ public sealed interface ReplicaNotice {
     record LineageChanged(Lineage lineage) implements ReplicaNotice {
         public int historyId() {
             return lineage.currentId();
+        }
+
+        /** Returns the ids of the histories that a restore or a recovery has started. */
+        public List<Integer> restoreIds() {
+            return lineage.histories().stream()
+                    .filter(history -> history.startedAtMillis() != 0)
+                    .map(Lineage.History::id)
+                    .toList();
         }
     }
 }

@@ -1,0 +1,15 @@
+package org.uitto.replicated;
+
+import java.util.List;
+
+/**
+ * Implemented by the {@link ReplicatedBehavior} of an entity that must react to a restore or a recovery of its group, for example because it hands out
+ * numbers that must not repeat. A single actor implements {@link LineageAware} instead.
+ */
+public interface RestoreAware {
+    /**
+     * Receives the ids of the group's latest 100 restores and recoveries, oldest first, before each command. The command handler may use them, and
+     * persist an event about them. The event handler must not.
+     */
+    void onRestores(List<Integer> ids);
+}

@@ -91,7 +91,7 @@ final class RecordUpdate<T> {
         T value;
         try {
             value = apply(current.value().orElseThrow());
-        } catch (RuntimeException refusal) {
+        } catch (Exception | AssertionError refusal) { // Scala and Kotlin functions also throw checked exceptions.
             return refuseUnlessStored(refusal, current, step);
         }
         if (step > 0) {
@@ -133,7 +133,7 @@ final class RecordUpdate<T> {
      * Looks up the key of the next write, which an earlier call may have stored meanwhile. After step 0, only a fingerprint identifies that write,
      * and a group before protocol version 7 answers with the current value if there is none.
      */
-    private CompletionStage<Optional<T>> refuseUnlessStored(RuntimeException refusal, Current<T> current, int step) {
+    private CompletionStage<Optional<T>> refuseUnlessStored(Throwable refusal, Current<T> current, int step) {
         if (!hasKey || (step > 0 && !hasFingerprint)) {
             return failedFuture(refusal);
         }
@@ -151,7 +151,7 @@ final class RecordUpdate<T> {
         T value;
         try {
             value = apply(first.before());
-        } catch (RuntimeException refusal) {
+        } catch (Exception | AssertionError refusal) {
             return;
         }
         long digest = digestOf(value);

@@ -188,6 +188,13 @@ class RecordListsTest {
     }
 
     @Test
+    void refusesAQueryThatHasOnlyTheNameOfItsView() {
+        ViewQuery<?> named = join(sharding.query(User.KEY, "by-city", TIMEOUT));
+
+        assertThrows(IllegalArgumentException.class, () -> users.list(named));
+    }
+
+    @Test
     void omitsOnlyTheRecordsThatLeaveTheRangeAfterTheirRowsWereRead() throws InterruptedException {
         createIn("a1", "a2", "a3", "a4");
         BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();

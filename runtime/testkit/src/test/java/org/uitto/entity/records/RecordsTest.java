@@ -259,6 +259,22 @@ class RecordsTest {
         throw new ArithmeticException("Refused at " + user.points());
     }
 
+    @SuppressWarnings("unchecked") // As a Scala function may.
+    private static <E extends Throwable> User throwUndeclared(Throwable refusal) throws E {
+        throw (E) refusal;
+    }
+
+    @Test
+    void aCheckedExceptionOrAFailedAssertionRefusesNoRepeatEither() {
+        users.create("checked", new User("checked", "Oulu", 0));
+        BlockingRecords<User> once = users.withIdempotencyKey("checked");
+        Optional<User> first = once.update("checked", user -> new User(user.email(), "Espoo", 1));
+
+        for (Throwable refusal : List.of(new IOException("No"), new AssertionError("No"))) {
+            assertEquals(first, once.update("checked", user -> throwUndeclared(refusal)));
+        }
+    }
+
     private BlockingRecords<User> keyed(String key, String fingerprint, boolean hasFingerprint) {
         return hasFingerprint ? users.withIdempotencyKey(key, fingerprint) : users.withIdempotencyKey(key);
     }

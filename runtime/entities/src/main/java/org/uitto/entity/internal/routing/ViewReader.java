@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -95,7 +94,11 @@ public final class ViewReader<Value> {
 
     /** Returns the view of a reader from {@link #of}. */
     public View<?, ?> view() {
-        return Objects.requireNonNull(view, "This reader has only the name of its view");
+        if (view == null) {
+            throw new IllegalArgumentException("This query has only the name of the view \"" + name
+                    + "\". To list records, create it from the View.");
+        }
+        return view;
     }
 
     /** Reads the page after {@code cursor}, or else after {@code skipCount} rows. Throws if the cursor is invalid. */

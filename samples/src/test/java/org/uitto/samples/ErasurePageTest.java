@@ -146,7 +146,14 @@ class ErasurePageTest {
                 "--yes",
                 "--json");
         assertRuns(node, 0, "Found the entity's state.", "erase", "Customer", "j\u00f6rg", "--yes");
-        assertRuns(node, 0, "but an earlier erasure.", "erase", "Customer", "j\u00f6rg", "--yes");
+        assertRuns(
+                node,
+                0,
+                "but an earlier erasure. That may have found nothing",
+                "erase",
+                "Customer",
+                "j\u00f6rg",
+                "--yes");
 
         move(node, " spaced", "5 Old Street");
         ClusterSharding.get(node.system())

@@ -1,5 +1,6 @@
 package org.uitto.samples;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -30,6 +31,7 @@ import org.uitto.internal.testing.Waiting;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.samples.ErasurePageTest.Address;
 import org.uitto.samples.ErasurePageTest.Customer;
+import org.uitto.tools.cli.OperatorCommand;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** Runs the commands of docs/guide/unique-keys.md on a node with RocksDB. */
@@ -78,7 +80,10 @@ class UniqueKeysCommandTest {
         try (NodeInThisProcess node = start(STREET, house)) {
             move(node, "anna", "High Street");
             move(node, "bert", "42");
+            move(node, "cleo", "@@1");
 
+            String[] literal = {"unique", "Customer", "street", "@@1", "--timeout=60", "--config=" + node.client()};
+            assertEquals(0, new OperatorCommand().parser("unique").execute(literal), "It names no file of arguments");
             assertRuns(node, 0, "anna", "unique", "Customer", "street", "HIGH STREET");
             assertRuns(node, 0, "bert", "unique", "Customer", "street", "42");
             assertRuns(node, 0, "\"id\":\"anna\"", "unique", "Customer", "house", "house", "11", "--json");

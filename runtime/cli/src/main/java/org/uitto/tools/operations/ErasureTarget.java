@@ -24,7 +24,7 @@ record ErasureTarget(ActorSystem<?> system, EntityTypeKey<?> key, String id, Dur
     enum Found {
         STATE("Found the entity's state."),
         EVENTS("Found no state, but events from before its deletion."),
-        EARLIER_ERASURE("Found no state, but an earlier erasure."),
+        EARLIER_ERASURE("Found no state, but an earlier erasure. That may have found nothing, so check the id."),
         NO_STATE("Found no state, and could not read the events, which needs an operator certificate or more time."),
         NOTHING("Found no state and no retained events.");
 

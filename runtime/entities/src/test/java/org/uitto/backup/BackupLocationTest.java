@@ -181,6 +181,11 @@ class BackupLocationTest {
                 "off",
                 " False ",
                 "NONE",
+                "undefined",
+                "<no value>",
+                "%hidden%",
+                "{{ hidden }}/shop",
+                "hidden.s3.eu-north-1.amazonaws.com",
                 "0"
             })
     void refusesAnInvalidLocationWithoutRepeatingIt(String location) {
@@ -190,6 +195,16 @@ class BackupLocationTest {
 
         assertTrue(message.contains("s3://BUCKET/PREFIX"), message);
         assertFalse(message.contains("hidden"), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\ufeff/mnt/backups", "\u00a0/mnt/backups", "/mnt/backups\u200b", "s3://bucket/shop\u00a0"})
+    void refusesAnInvisibleCharacterAtAnEnd(String location) {
+        String message =
+                String.valueOf(assertThrows(IllegalArgumentException.class, () -> BackupSettings.normalize(location))
+                        .getMessage());
+
+        assertTrue(message.contains("invisible character"), message);
     }
 
     @ParameterizedTest

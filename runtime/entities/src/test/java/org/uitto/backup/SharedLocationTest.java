@@ -3,11 +3,14 @@ package org.uitto.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.backup.BackedUpCluster.to;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +68,45 @@ class SharedLocationTest {
 
             Files.createSymbolicLink(folder.resolve(other), share);
             awaitHealthy(cluster, "a");
+        }
+    }
+
+    @Test
+    void aFormerHolderWithAnotherPathForgetsItsErrorAndItsLastPoint() throws IOException {
+        Path share = Files.createDirectory(folder.resolve("share"));
+        try (BackedUpCluster cluster = new BackedUpCluster(folder, "", "a", "b", "c")) {
+            for (String node : NODES) {
+                cluster.ownSettings.put(
+                        node,
+                        to(Files.createSymbolicLink(folder.resolve(node), share).resolve("shop")));
+                cluster.start(node, "one");
+            }
+            awaitHealthy(cluster, "a");
+            String holder = cluster.await("a", status -> status.node().isPresent())
+                    .node()
+                    .orElseThrow();
+
+            Files.delete(folder.resolve(holder));
+            Files.createFile(folder.resolve(holder));
+            cluster.await(
+                    "a",
+                    status -> !status.errors().isEmpty()
+                            && status.node()
+                                    .filter(node -> !node.equals(holder))
+                                    .isPresent());
+            Files.delete(folder.resolve(holder));
+            Files.createSymbolicLink(folder.resolve(holder), share);
+
+            awaitHealthy(cluster, "a");
+            Instant now = Instant.now();
+            Address own = cluster.nodes.system(holder).address();
+            List<String> alone = List.of(own.host().get() + ":" + own.port().get());
+            waitAtMost(BackedUpCluster.TIMEOUT)
+                    .until(() -> BackedUpCluster.join(
+                                    cluster.operations(holder).backups().status(alone, BackedUpCluster.TIMEOUT))
+                            .flatMap(BackupStatus::lastPoint)
+                            .filter(now::isBefore)
+                            .isPresent());
         }
     }
 

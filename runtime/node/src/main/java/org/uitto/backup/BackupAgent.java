@@ -262,6 +262,9 @@ final class BackupAgent {
             writer.onLeaseLost();
             requests.onFailure(report(NO_LEASE, List.of()));
             location.run();
+            location.confirmedHolder()
+                    .filter(holder -> !holder.node().equals(host.node()))
+                    .ifPresent(this::onLearned);
             if (holdsLease()) {
                 lease.get().release();
                 return 2 * pollNanos;
@@ -317,18 +320,22 @@ final class BackupAgent {
                             .filter(report -> report.location().equals(settings.location()))
                             .toList())
                     .filter(newest -> !holdsLease() && newest.sequence() != report().sequence())
-                    .ifPresent(newest -> {
-                        learned = Optional.of(newest);
-                        error = "";
-                    });
+                    .ifPresent(this::onLearned);
         });
+    }
+
+    private void onLearned(Report newest) {
+        learned = Optional.of(newest);
+        error = "";
     }
 
     private long onFailure(Throwable failure) {
         if (isStopped) {
             return 0;
         }
-        if (!uploader.isStalled(stallLimit) && !location.missesNewest()) {
+        if (location.missesNewest()) {
+            error = ""; // The check of the location reports the cause.
+        } else if (!uploader.isStalled(stallLimit)) {
             report(describe(failure));
         }
         requests.onFailure(report(describe(failure), List.of()));

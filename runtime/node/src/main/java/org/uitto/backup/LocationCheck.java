@@ -13,6 +13,7 @@ import org.uitto.backup.internal.BackupHost;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.BackupStatusMessage.Report;
 import org.uitto.backup.internal.ObjectStore;
+import org.uitto.log.GroupIdentity;
 import org.uitto.platform.Platform;
 
 /**
@@ -142,9 +143,9 @@ final class LocationCheck {
                 .orElse("");
     }
 
-    /** Returns whether the last check has missed the {@link #newest} point, so that this node should leave the backups to another. */
+    /** Returns whether the last check has missed the cluster's newest point, so that this node should leave the backups to another. */
     boolean missesNewest() {
-        return awaited.filter(point -> point.location().equals(settings.location()))
+        return awaited.filter(point -> point.location().equals(settings.location()) || former.isEmpty())
                 .isPresent();
     }
 
@@ -159,7 +160,7 @@ final class LocationCheck {
         if (newest.isPresent() && !has(names, newest.get())) {
             awaited = newest;
             awaitedNanos = platform.nanoTime();
-            report(newest.get());
+            report(isForeign(names) ? foreignOwnerProblem() : lackOf(newest.get()));
             throw new UnusableBackupException(problem);
         }
         clear();
@@ -184,15 +185,27 @@ final class LocationCheck {
         }
     }
 
-    /** Returns the point of a holder with another path, which may be the same share. Empty during a change of the location. */
+    /**
+     * Returns the point of a holder with another path, which may be the same share. Empty during a change of the location. While there is no
+     * holder, a point that is missing stays expected, or this node would take over with a folder of its own.
+     */
     private Optional<Point> pointElsewhere() {
         List<Report> all = reports;
         boolean isChanging = !notice().isEmpty()
                 || all.stream().anyMatch(report -> report.error().contains(NOTICE));
         return all.stream()
-                .filter(report -> !isChanging && report.holdsLease() && report.sequence() > 0)
-                .filter(report -> !report.location().equals(settings.location()))
+                .filter(report -> report.holdsLease() && report.sequence() > 0)
                 .map(Point::of)
+                .findFirst()
+                .or(() -> awaited.filter(point -> former.isEmpty()))
+                .filter(point -> !isChanging && !point.location().equals(settings.location()));
+    }
+
+    /** Returns the report of a holder that works, if its newest point is in this node's location. Its path may be another. */
+    Optional<Report> confirmedHolder() {
+        return reports.stream()
+                .filter(report -> report.holdsLease() && report.error().isEmpty())
+                .filter(report -> awaited.isEmpty() && error.isEmpty() && checked.equals(Optional.of(Point.of(report))))
                 .findFirst();
     }
 
@@ -202,7 +215,11 @@ final class LocationCheck {
         Set<String> names = store.list(RestorePoint.prefixOf(Math.min(oldest.sequence(), expected.sequence())))
                 .keySet();
         error = "";
-        if (has(names, expected)) {
+        if (isForeign(names)) {
+            awaited = Optional.of(expected);
+            report(foreignOwnerProblem());
+            return;
+        } else if (has(names, expected)) {
             remember(expected.sequence(), expected.time());
             clear();
             return;
@@ -215,7 +232,7 @@ final class LocationCheck {
         if (!problem.isEmpty()
                 || LocationOwner.last(names).isEmpty()
                 || platform.nanoTime() - awaitedNanos >= 2 * settings.interval().toNanos()) {
-            report(expected);
+            report(lackOf(expected));
         }
     }
 
@@ -238,9 +255,21 @@ final class LocationCheck {
         return isOwnPath
                 && points.stream().anyMatch(found -> found.sequence() > point.sequence())
                 && owner.isPresent()
-                && (host.identity().isEmpty()
-                        || LocationOwner.read(store, owner.get())
-                                .isOrPrecedes(host.identity().get()));
+                && !isForeign(names);
+    }
+
+    private boolean isForeign(Set<String> names) throws IOException {
+        Optional<String> owner = LocationOwner.last(names);
+        Optional<GroupIdentity> identity = host.identity();
+        return owner.isPresent()
+                && identity.isPresent()
+                && !LocationOwner.read(store, owner.get()).isOrPrecedes(identity.get());
+    }
+
+    String foreignOwnerProblem() {
+        return PROBLEM + settings.location()
+                + " belongs to another cluster, such as the one that this cluster was restored from. Mount the right share, or set "
+                + BackupSettings.LOCATION + " to a new location.";
     }
 
     /** Returns whether an operator has accepted the loss of the points up to {@code sequence}. */
@@ -250,18 +279,21 @@ final class LocationCheck {
                 .anyMatch(name -> Long.parseLong(name.substring(RESUME.length())) >= sequence);
     }
 
-    private void report(Point missing) {
-        boolean isNew = problem.isEmpty();
-        problem = PROBLEM + settings.location() + " lacks the cluster's restore point of " + missing.time()
+    private String lackOf(Point missing) {
+        return PROBLEM + settings.location() + " lacks the cluster's restore point of " + missing.time()
                 + (missing.location().equals(settings.location())
                         ? ". It is unmounted, emptied, or local to one node, so this node adds no points. Mount it or put the objects back."
                                 + " If they are lost, create the empty object " + RESUME + missing.sequence()
                                 + " there, or set a new " + BackupSettings.LOCATION + " on all nodes."
                         : ", which went to " + missing.location() + ". Set " + BackupSettings.LOCATION
                                 + " to one place that all nodes share.");
-        if (isNew) {
-            log.error("{} See UittoBackupLocation in docs/operate/runbook.md.", problem);
+    }
+
+    private void report(String found) {
+        if (problem.isEmpty()) {
+            log.error("{} See UittoBackupLocation in docs/operate/runbook.md.", found);
         }
+        problem = found;
     }
 
     private void clear() {

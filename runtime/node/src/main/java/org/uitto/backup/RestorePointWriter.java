@@ -228,6 +228,7 @@ final class RestorePointWriter {
                             system, platform, setup.cluster(), request, files, Optional.of(plan))
                     .run(new LastCopyWriter(reader, system));
             onCopied.accept(platform.nanoTime() - startNanos.get());
+            requireSameOwner(identity);
             RestorePoint point = pointOf(result, base.isEmpty());
             note(result, plan.kind());
             uploader.start(
@@ -449,8 +450,16 @@ final class RestorePointWriter {
                 return false;
             }
         }
-        throw new UnusableBackupException(
-                LocationCheck.PROBLEM + settings.location()
-                        + " belongs to another cluster, such as the one that this cluster was restored from. Set uitto.backup.location to a new location.");
+        throw new UnusableBackupException(location.foreignOwnerProblem());
+    }
+
+    /** A copy can take a whole interval, during which the location may be unmounted or replaced. */
+    private void requireSameOwner(GroupIdentity identity) throws IOException {
+        Optional<String> last = LocationOwner.last(store.list(OWNER).keySet());
+        ownsLocation = last.isPresent() && LocationOwner.read(store, last.get()).is(identity);
+        if (!ownsLocation) {
+            throw new IOException(settings.location() + " has lost this cluster's object " + OWNER
+                    + "* during a backup, which was therefore not uploaded.");
+        }
     }
 }

@@ -25,6 +25,7 @@ final class MemoryStore implements ObjectStore {
     long uploadedBytes;
     boolean isAway;
     Runnable beforeUpload = () -> {};
+    Runnable afterRead = () -> {};
 
     private void connect() throws IOException {
         if (isAway) {
@@ -56,6 +57,7 @@ final class MemoryStore implements ObjectStore {
     public byte[] read(String name, long offset, int length) throws IOException {
         connect();
         byte[] bytes = bytesOf(name);
+        afterRead.run();
         return Arrays.copyOfRange(bytes, (int) offset, (int) Math.min(bytes.length, offset + length));
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.backup;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -111,6 +112,56 @@ class RememberedLocationTest {
         backups.store.beforeUpload = () -> {};
 
         assertProblemAndNoWrite();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "owner, false", "'', true", "owner, true"})
+    void theLocationOfAnotherClusterGetsNoPoint(String lost, boolean appearsDuringACopy) throws IOException {
+        Map<String, byte[]> removed = new TreeMap<>();
+        Runnable replace = () -> {
+            backups.store.afterRead = () -> {};
+            removed.putAll(remove(lost));
+            try {
+                put("owner-000001", "00000000000000ff\n".getBytes(US_ASCII));
+            } catch (IOException e) {
+                throw new AssertionError(e);
+            }
+        };
+        int count = RestorePoint.among(backups.store.list("").keySet()).size();
+        if (appearsDuringACopy) {
+            backups.store.afterRead = replace; // A copy starts by reading the owner.
+        } else {
+            replace.run();
+        }
+
+        backups.run(WHILE);
+
+        List<String> problems = backups.status().problems();
+        assertEquals(1, problems.size(), problems::toString);
+        assertTrue(problems.get(0).contains("belongs to another cluster"), problems::toString);
+        assertEquals(
+                lost.isEmpty() ? 0 : count,
+                RestorePoint.among(backups.store.list("").keySet()).size());
+        remove("owner");
+        for (Map.Entry<String, byte[]> object : removed.entrySet()) {
+            put(object.getKey(), object.getValue());
+        }
+        assertResumes();
+    }
+
+    @Test
+    void aNodeThatMissesThePointsOfAnotherPathDoesNotTakeOver() throws IOException {
+        remove("");
+        backups.memory = "";
+        long millis = backups.now().toEpochMilli();
+        backups.otherNodes = List.of(new Report("n2", true, "/mnt/shop", 60_000, 7, millis, 0, 0, "", List.of()));
+        backups.deploy("Diary");
+        assertProblemAndNoWrite();
+
+        backups.otherNodes = List.of();
+
+        assertProblemAndNoWrite();
+        assertEquals(Map.of(), backups.store.list(""));
     }
 
     @Test

@@ -33,11 +33,14 @@ public record BackupSettings(String location, Duration interval, Duration retent
     /** Text that is a valid path, but whose author means something else. */
     private static final Pattern NO_FOLDER = Pattern.compile(String.join(
             "|",
-            "(?si)off|on|no|yes|false|true|none|null|nil|disabled?|enabled?|auto|default|[01-]",
+            "(?si)off|on|no|yes|false|true|none|null|nil|undefined|disabled?|enabled?|auto|default|[01-]",
             "s3(/.*)?",
+            "%\\w+%.*|<.*>.*|\\{\\{.*", // A variable or a template that was not filled in.
             "[^/\\\\]{2,}:.*", // A URL, or an export as in fstab or scp.
             File.separatorChar == '/' ? "\\w:.*|//[^/].*" : "(?!)", // A drive or a share of Windows.
-            "(\\d+\\.){3}\\d+(/.*)?|([\\w-]+\\.)+[a-z]{2,}/.*")); // A host without a scheme.
+            "(\\d+\\.){3}\\d+(/.*)?|([\\w-]+\\.)+[a-z]{2,}/.*|([\\w-]+\\.){2,}[a-z]{2,}")); // A host without a scheme.
+
+    private static final Pattern INVISIBLE_END = Pattern.compile("^[\\p{Z}\\p{Cf}]|[\\p{Z}\\p{Cf}]$");
 
     private static final String FORMS =
             "A backup location must be s3://BUCKET/PREFIX, without credentials or an endpoint, or the path of a directory, such as /mnt/backups.";
@@ -74,7 +77,13 @@ public record BackupSettings(String location, Duration interval, Duration retent
     public static String normalize(String location) {
         String text = location.strip();
         Matcher bucket = BUCKET.matcher(text);
-        if (bucket.matches() && !text.contains("@") && !text.contains("?") && text.indexOf("://", S3.length()) < 0) {
+        if (INVISIBLE_END.matcher(text).find()) {
+            throw new IllegalArgumentException(
+                    "The backup location starts or ends with an invisible character, such as a byte order mark or a no-break space, and so names another place. Remove it.");
+        } else if (bucket.matches()
+                && !text.contains("@")
+                && !text.contains("?")
+                && text.indexOf("://", S3.length()) < 0) {
             return S3
                     + (text.substring(S3.length()) + "/").replaceAll("/+", "/").replaceFirst("/$", "");
         } else if (text.isEmpty() || text.startsWith("~") || text.contains("://")) {
@@ -82,7 +91,7 @@ public record BackupSettings(String location, Duration interval, Duration retent
         } else if (NO_FOLDER.matcher(text).matches()) {
             throw new IllegalArgumentException(
                     FORMS
-                            + " This one looks like a server or a switch, but would be a folder on this machine. Mount a share first, and name its mount point."
+                            + " This one looks like a server, a switch or a placeholder, but would be a folder on this machine. Mount a share first, and name its mount point."
                             + " For no backups, leave it empty. If you mean a relative folder of that name, start it with \"./\".");
         }
         return Path.of(text).toAbsolutePath().normalize().toString();

@@ -178,7 +178,7 @@ class WireLayoutTest {
                 new PeerEnvelope(
                         group, START, "n1:7", heartbeat, SenderGroupAndVersion.declaring(Optional.of(identity))),
                 PEER_ENVELOPE,
-                "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "7700000000000000" + "06" + rest);
+                "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "7700000000000000" + "07" + rest);
         check.golden(
                 new PeerEnvelope(group, START, "n1:7", heartbeat, SenderGroupAndVersion.declaring(Optional.empty())),
                 PEER_ENVELOPE,

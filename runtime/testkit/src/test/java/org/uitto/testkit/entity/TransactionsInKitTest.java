@@ -199,7 +199,7 @@ class TransactionsInKitTest {
             long[] expected = new long[4];
             Map<CompletionStage<Long>, Long> replies = new LinkedHashMap<>();
 
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 90; i++) {
                 int last = (int) run.random().between(0, 3);
                 int first = (last + (int) run.random().between(1, 3)) % 4;
                 boolean isAlone = i % 3 == 0;

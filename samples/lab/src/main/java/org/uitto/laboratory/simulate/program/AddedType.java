@@ -10,13 +10,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
+import org.uitto.entity.transactions.Pending;
+import org.uitto.entity.transactions.Writes;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
@@ -78,6 +82,7 @@ final class AddedType {
     private EventOffset offset = EventOffset.NONE;
 
     private long streamedCount;
+    private final Set<Long> streamedIndexes = new HashSet<>();
 
     AddedType(EntityCluster cluster, String name, boolean keepsEvents, Predicate<Release> isInRelease) {
         this.key = EntityTypeKey.create(Increment.class, name);
@@ -107,12 +112,32 @@ final class AddedType {
     }
 
     /** Increments the counter, and checks the reply. */
-    @SuppressWarnings("ReferenceEquality") // The set stands for its history.
     CompletionStage<Total> increment(SimulatedProcess sender) {
+        return on(sender).<Total>ask(ENTITY_ID, Increment::new, TIMEOUT).thenApply(nextIncrement());
+    }
+
+    /** Increments the counter in a transaction, and returns the check that follows its commit. */
+    Runnable increment(SimulatedProcess sender, Writes tx) {
+        UnaryOperator<Total> check = nextIncrement();
+        Pending<Total> reply =
+                tx.write(ClusterSharding.get(sender.system()).entityRefFor(key, ENTITY_ID), Increment::new);
+        return () -> {
+            var unused = check.apply(reply.get());
+        };
+    }
+
+    /** Returns false if the last stream has shown that this log entry has no event of the type. */
+    boolean mayHaveEventAt(long index) {
+        return !keepsEvents || !isDeployed() || streamedIndexes.contains(index);
+    }
+
+    /** Counts an increment that is being sent, and returns the check of its reply. */
+    @SuppressWarnings("ReferenceEquality") // The set stands for its history.
+    private UnaryOperator<Total> nextIncrement() {
         Set<Long> history = replies;
         long before = acknowledged;
         sentCount++;
-        return on(sender).<Total>ask(ENTITY_ID, Increment::new, TIMEOUT).thenApply(total -> {
+        return total -> {
             if (history == replies) {
                 cluster.require(
                         total.count > before && total.count <= sentCount && replies.add(total.count),
@@ -123,7 +148,7 @@ final class AddedType {
                 acknowledged = Math.max(acknowledged, total.count);
             }
             return total;
-        });
+        };
     }
 
     /** See {@link org.uitto.laboratory.simulate.cluster.Workload#checkpoint}. */
@@ -134,6 +159,7 @@ final class AddedType {
             replies = new HashSet<>();
             offset = EventOffset.NONE;
             streamedCount = 0;
+            streamedIndexes.clear();
         };
     }
 
@@ -165,5 +191,6 @@ final class AddedType {
         cluster.require(
                 event.equals(new Total(++streamedCount)), "A stream has a gap", key.name(), event, streamedCount);
         offset = envelope.offset();
+        streamedIndexes.add(offset.index());
     }
 }

@@ -3,9 +3,11 @@ package org.uitto.laboratory.simulate.program;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
@@ -47,6 +49,12 @@ final class HistoryChecker {
     final Map<String, ReferenceModel> models = new TreeMap<>();
 
     private final Map<Request, Integer> positions = new HashMap<>();
+
+    /** A command or a deletion. It has no request if a timer or a message has caused it. */
+    record Handled(Optional<Request> request, View stateAfter) {}
+
+    /** The commands and deletions, by the object that is their first event in the stream. */
+    final IdentityHashMap<EntityEvent, Handled> byFirstEvent = new IdentityHashMap<>();
 
     /** The entities that were stopped or deleted, which drops their stash. */
     private final Set<String> stopped = new HashSet<>();
@@ -114,10 +122,20 @@ final class HistoryChecker {
                 }
                 outcome.message().ifPresent(message -> record(sent, message));
                 onHandled(entityId, action, outcome, history.size(), latestBySender);
+                boolean isRequested =
+                        !List.of(Kind.RING, Kind.RECEIVE, Kind.ACKNOWLEDGE).contains(action.kind());
+                byFirstEvent.put(
+                        happened,
+                        new Handled(
+                                isRequested
+                                        ? Optional.of(requestOf(action.id(), Values.digestOf(action.items())))
+                                        : Optional.empty(),
+                                model.view(READ)));
             } else if (events.get(next++) instanceof EntityEvent.Deleted) {
                 boolean isRequested = deleted.contains(entityId) || erasedNanos.containsKey(entityId);
                 require(isRequested, "An entity was deleted without a request", entityId);
                 model.delete();
+                byFirstEvent.put(events.get(next - 1), new Handled(Optional.empty(), model.view(READ)));
             }
         }
         return model;
@@ -194,7 +212,16 @@ final class HistoryChecker {
                     reply -> requireEqual("A reply is wrong", StatusReply.success(outcome.reply()), reply, request));
         }
         // RESUME overtakes the stash, and DEFER waits for its timer. A repeat has a later place in the order.
-        if (request.attemptCount == 1 && action.kind() != Kind.RESUME && action.kind() != Kind.DEFER) {
+        if (request.transaction != null) {
+            // It follows the earlier commands of its sender. Later ones may overtake it while it looks for its log or
+            // its key.
+            if (request.transaction.callCount == 1 && !request.transaction.isRun && action.kind() != Kind.RESUME) {
+                latestBySender.merge(
+                        request.sender,
+                        request,
+                        (one, other) -> requests.indexOf(one) > requests.indexOf(other) ? one : other);
+            }
+        } else if (request.attemptCount == 1 && action.kind() != Kind.RESUME && action.kind() != Kind.DEFER) {
             Request previous = latestBySender.put(request.sender, request);
             boolean isInOrder = previous == null || requests.indexOf(previous) < requests.indexOf(request);
             require(isInOrder, "A command was overtaken", request, String.valueOf(previous));

@@ -42,7 +42,7 @@ final class HostedTypes {
         this.lateChance = hasSharedLog && random.chance(0.5) ? 0.3 : 0;
     }
 
-    private List<AddedType> added() {
+    List<AddedType> added() {
         return List.of(tally, meter);
     }
 

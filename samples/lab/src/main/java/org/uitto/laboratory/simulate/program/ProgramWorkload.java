@@ -70,6 +70,8 @@ public final class ProgramWorkload implements Workload {
     private final UniqueChecker unique;
     private final Rollouts rollouts;
     private final HostedTypes types;
+    private final TransactionRequests transactions;
+    private final ErasureChecker erasures = new ErasureChecker();
     private final Map<ActorSystem<?>, ActorRef<StatusReply<View>>> observers = new HashMap<>();
     /** The time by which the latest erasure of an entity was committed. */
     private final Map<String, Long> erasedNanos = new HashMap<>();
@@ -92,6 +94,7 @@ public final class ProgramWorkload implements Workload {
         this.views = new ViewChecker(program, cluster);
         this.unique = new UniqueChecker(program, cluster);
         this.types = new HostedTypes(cluster);
+        this.transactions = new TransactionRequests(program, cluster, client, types);
         this.rollouts = new Rollouts(program, cluster, random, plan, types);
         Stream.concat(Stream.of(program.style(), program.state()), program.features().stream())
                 .forEach(choice -> cluster.count("PROGRAM: " + choice));
@@ -199,6 +202,7 @@ public final class ProgramWorkload implements Workload {
             unique.send(sender);
             if (!hasForeignNodes) {
                 types.send(sender);
+                transactions.send(sender);
             }
             if (program.has(Feature.VIEWS) && random.chance(0.3)) {
                 views.send(sender);
@@ -261,7 +265,15 @@ public final class ProgramWorkload implements Workload {
 
     @Override
     public Optional<String> nextToErase() {
-        return Optional.of(cluster.clients().anyEntity());
+        String entityId = cluster.clients().anyEntity();
+        if (cluster.setup().isShared() && cluster.checksLogs()) {
+            erasures.onRequested(entityId, world.nowNanos());
+            world.after(
+                    0,
+                    () -> events().runForeach(
+                                    erasures::onRead, operator().process().system()));
+        }
+        return Optional.of(entityId);
     }
 
     @Override
@@ -322,16 +334,22 @@ public final class ProgramWorkload implements Workload {
         Map<String, View> states = settle();
         types.checkStreams();
         sentSinceCheck = 0;
+        transactions.onCheck();
         cluster.commands().upgrade(ProtocolVersion.PRESENT); // A restore or a split may have left an old version.
         ActorSystem<?> system = operator().process().system();
-        Events stream = new Events(system, operator().process().raft()::eventPages);
-        List<EntityEvent> events =
-                readAll(() -> stream.currentEventsBySlices(Cart.KEY, 0, EntityTypeKey.SLICES - 1, EventOffset.NONE)
-                        .map(EventEnvelope::event));
+        List<EventEnvelope<EntityEvent>> stream = readAll(this::events);
+        List<EntityEvent> events = stream.stream().map(EventEnvelope::event).toList();
         HistoryChecker history =
                 new HistoryChecker(program, cluster.isFailureFree(), client.requests, client.deleted, erasedNanos);
         views.models = history.models;
         history.check(events, states);
+        if (cluster.setup().isShared()) {
+            transactions.calls.forEach(
+                    new TransactionChecker(program, cluster, history, stream, erasedNanos, undoneNanos)::check);
+            if (cluster.checksLogs()) {
+                erasures.check(stream, history);
+            }
+        }
         unique.check(
                 events, history, client.requests, erasedNanos.values().stream().reduce(undoneNanos, Math::max));
         unique.checkFinalStates(states);
@@ -379,6 +397,12 @@ public final class ProgramWorkload implements Workload {
         views.checkFinalStates(states);
     }
 
+    private Source<EventEnvelope<EntityEvent>, ?> events() {
+        SimulatedProcess reader = operator().process();
+        return new Events(reader.system(), reader.raft()::eventPages)
+                .currentEventsBySlices(Cart.KEY, 0, EntityTypeKey.SLICES - 1, EventOffset.NONE);
+    }
+
     private <T> List<T> readAll(Supplier<Source<T, ?>> source) {
         return cluster.retry(
                 "A stream keeps failing",
@@ -392,7 +416,7 @@ public final class ProgramWorkload implements Workload {
         long endNanos = world.nowNanos() + 2 * EntityCluster.LIMIT.toNanos();
         Map<String, View> states = new TreeMap<>();
         while (true) {
-            Optional<String> pending = client.isIdle()
+            Optional<String> pending = client.isIdle() && transactions.isIdle()
                     ? pendingWork()
                     : Optional.of("a command has no outcome: " + client.describePending());
             for (String id : Stream.concat(client.entityIds.stream(), Stream.of(ProgramRequests.IDLE_ENTITY))

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.ReplicationException;
@@ -25,6 +26,10 @@ final class Request {
 
     /** The replies to the durable message that it caused. */
     final List<View> messageReplies = new ArrayList<>();
+
+    /** The transaction whose write it is; null for a command of its own. */
+    @Nullable
+    TransactionCall transaction;
 
     int attemptCount;
     boolean hasKey;
@@ -84,10 +89,13 @@ final class Request {
 
     /** Returns whether the client was told, for every attempt, that it has no effect. */
     boolean isDenied() {
-        return attemptCount > 0
-                && failures.size() == attemptCount
-                && failures.stream()
-                        .allMatch(failure -> failure instanceof ReplicationException known && known.isWithoutEffect());
+        return transaction != null
+                ? transaction.isDenied()
+                : attemptCount > 0
+                        && failures.size() == attemptCount
+                        && failures.stream()
+                                .allMatch(failure ->
+                                        failure instanceof ReplicationException known && known.isWithoutEffect());
     }
 
     /** Returns whether the entity has accepted it without a reply: the proxy fails every other command long before the ask's timeout. */

@@ -1,0 +1,73 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.uitto.laboratory.simulate.program.CartView.Row;
+import org.uitto.laboratory.simulate.program.Values.View;
+import org.uitto.replicated.ReplicationException;
+
+/** A generated transaction, with what its caller has learned. Each of its writes to a {@link Cart} is an ordinary {@link Request}. */
+final class TransactionCall {
+    /** A query for the first rows of one bucket. */
+    record Query(CartView view, long bucket, int limit) {}
+
+    /** What one complete run of its function has read. */
+    record Observation(Map<String, View> states, List<Row> rows) {}
+
+    final long id;
+    final long sentNanos;
+    final List<String> reads = new ArrayList<>();
+    final List<Request> writes = new ArrayList<>();
+
+    /** The other types, whose counters it increments before or between its writes. */
+    final List<AddedType> counters = new ArrayList<>();
+
+    final List<Observation> observations = new ArrayList<>();
+
+    /** The results of its calls: the number of an observation for {@code run}, and the last reply for {@code submit}. */
+    final List<Object> results = new ArrayList<>();
+
+    final List<Throwable> failures = new ArrayList<>();
+
+    @Nullable
+    Query query;
+
+    boolean isRun;
+    boolean hasKey;
+
+    /** Whether its function throws after its reads. */
+    boolean isAborting;
+
+    /** Only a transaction with a key is called again. */
+    int callCount;
+
+    long endedNanos = Long.MAX_VALUE;
+
+    TransactionCall(long id, long sentNanos) {
+        this.id = id;
+        this.sentNanos = sentNanos;
+    }
+
+    boolean isInProgress() {
+        return results.size() + failures.size() < callCount;
+    }
+
+    /** Returns whether each call was told that it has no effect. */
+    boolean isDenied() {
+        return failures.size() == callCount
+                && failures.stream()
+                        .allMatch(failure -> failure instanceof ReplicationException known && known.isWithoutEffect());
+    }
+
+    @Override
+    public String toString() {
+        return (isRun ? "run " : "submit ") + id + (hasKey ? " with a key" : "") + ", sent at " + sentNanos / 1_000_000
+                + " ms, reads " + reads + ", query " + query + ", writes "
+                + writes.stream()
+                        .map(write -> write.action.kind() + " " + write.action.id() + " for " + write.entityId)
+                        .toList()
+                + ", results " + results + ", failures " + failures;
+    }
+}

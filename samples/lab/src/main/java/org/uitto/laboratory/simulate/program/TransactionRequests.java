@@ -1,5 +1,6 @@
 package org.uitto.laboratory.simulate.program;
 
+import org.uitto.entity.internal.transaction.TransactionScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -177,7 +178,8 @@ final class TransactionRequests {
     private void block(CompletableFuture<?> future, Duration limit) {
         CompletableFuture<Boolean> ended = future.handle((result, failure) -> true);
         world.after(limit, () -> ended.complete(false));
-        cluster.join(ended);
+        boolean wasInside = TransactionScope.set(false); // Other senders use this thread meanwhile.
+try { cluster.join(ended); } finally { TransactionScope.set(wasInside); }
     }
 
     private static EntityRef<Command> cart(EntityProcess sender, String id) {

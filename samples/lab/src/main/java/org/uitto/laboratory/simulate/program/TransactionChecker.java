@@ -31,7 +31,7 @@ import org.uitto.replicated.ReplicationException;
 final class TransactionChecker {
     private final Program program;
     private final EntityCluster cluster;
-    private final HistoryChecker history;
+
     private final Map<String, Long> erasedNanos;
     private final long undoneNanos;
 
@@ -50,7 +50,7 @@ final class TransactionChecker {
             long undoneNanos) {
         this.program = program;
         this.cluster = cluster;
-        this.history = history;
+
         this.erasedNanos = erasedNanos;
         this.undoneNanos = undoneNanos;
         Map<String, View> current = new HashMap<>();

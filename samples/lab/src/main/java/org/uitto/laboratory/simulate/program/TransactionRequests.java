@@ -1,6 +1,5 @@
 package org.uitto.laboratory.simulate.program;
 
-import org.uitto.entity.internal.transaction.TransactionScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +15,7 @@ import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.ViewQuery;
+import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.entity.transactions.Pending;
 import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
@@ -179,7 +179,11 @@ final class TransactionRequests {
         CompletableFuture<Boolean> ended = future.handle((result, failure) -> true);
         world.after(limit, () -> ended.complete(false));
         boolean wasInside = TransactionScope.set(false); // Other senders use this thread meanwhile.
-try { cluster.join(ended); } finally { TransactionScope.set(wasInside); }
+        try {
+            cluster.join(ended);
+        } finally {
+            TransactionScope.set(wasInside);
+        }
     }
 
     private static EntityRef<Command> cart(EntityProcess sender, String id) {

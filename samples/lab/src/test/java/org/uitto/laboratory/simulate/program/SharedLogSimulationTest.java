@@ -71,6 +71,19 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_RELEASES, 13, 19), "RELEASE: LATE INIT");
     }
 
+    @Tag("thorough")
+    @Test
+    void transactionsAreStrictlySerializable() {
+        assertChoices(
+                run(ClusterPreset.SHARED_PROGRAMS, 4, 7),
+                "TRANSACTION: SUBMIT",
+                "TRANSACTION: RUN",
+                "TRANSACTION: READ ONLY",
+                "TRANSACTION: QUERY",
+                "TRANSACTION: CONFLICT",
+                "TRANSACTION: Refused");
+    }
+
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {
@@ -82,6 +95,8 @@ class SharedLogSimulationTest {
                         choices,
                         "RESTORE",
                         "RECOVER",
+                        "TRANSACTION: QUERY",
+                        "TRANSACTION: UnknownOutcome",
                         "OPERATION: ERASE",
                         "OUTCOME: EVENTS GONE",
                         "OUTCOME: STREAM COMPLETE"));

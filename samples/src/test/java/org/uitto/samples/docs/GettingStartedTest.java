@@ -67,10 +67,10 @@ class GettingStartedTest {
 
     @Tag("thorough")
     @Test
-    void oneNodeWithOneLineOfConfigurationKeepsItsBalance() throws IOException, InterruptedException {
+    void oneNodeWithTwoLinesOfConfigurationKeepsItsBalance() throws IOException, InterruptedException {
         compile();
         assertEquals(
-                1,
+                2,
                 Files.readAllLines(folder.resolve("src/main/resources/application.conf"))
                         .size());
 

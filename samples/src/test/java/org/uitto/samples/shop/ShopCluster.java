@@ -121,7 +121,7 @@ final class ShopCluster implements AutoCloseable {
         List<String> leaders = new ArrayList<>();
         await("the carts have a leader", () -> {
             for (String node : processes.keySet()) {
-                if (groupsLedBy(node).contains(Cart.KEY.group())) {
+                if (groupsLedBy(node).contains("shared-main")) {
                     leaders.add(node);
                 }
             }

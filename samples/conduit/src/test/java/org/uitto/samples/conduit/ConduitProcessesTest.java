@@ -151,7 +151,7 @@ class ConduitProcessesTest {
 
     private int leader() {
         return clients.stream()
-                .map(client -> client.send("GET /actuator/metrics/uitto.group.role?tag=group:entities-User"))
+                .map(client -> client.send("GET /actuator/metrics/uitto.group.role?tag=group:shared-main"))
                 .map(metric -> metric.status() == 200
                         && metric.at("/measurements/0/value").equals("6.0"))
                 .toList()

@@ -75,7 +75,7 @@ class TicketsProcessesTest {
         String groups = await().until(
                         () -> Tickets.run(folder, variables, "uitto", "groups", "--json", "--timeout", "60"),
                         result -> result.startsWith("0 "));
-        String leader = groups.replaceFirst("(?s).*\"entities-Show\",\"leader\":\"(\\w)\".*", "$1");
+        String leader = groups.replaceFirst("(?s).*\"shared-main\",\"leader\":\"(\\w)\".*", "$1");
         process(leader).destroyForcibly().waitFor();
         awaitBookings();
         startAndAwait(leader);

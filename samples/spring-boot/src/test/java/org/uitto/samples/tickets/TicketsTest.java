@@ -68,7 +68,7 @@ class TicketsTest {
         assertThat(Tickets.run(
                         folder, Map.of("UITTO_MEMBERS", members), "uitto", "groups", "--json", "--timeout", "60"))
                 .startsWith("0 {")
-                .contains("entities-Show", "entities-Customer");
+                .contains("shared-main", "\"Show\"", "\"Customer\"");
     }
 
     @Test

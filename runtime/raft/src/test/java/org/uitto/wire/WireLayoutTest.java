@@ -182,7 +182,7 @@ class WireLayoutTest {
         check.golden(
                 new PeerEnvelope(group, START, "n1:7", heartbeat, SenderGroupAndVersion.declaring(Optional.empty())),
                 PEER_ENVELOPE,
-                "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "0000000000000000" + "06" + rest);
+                "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "0000000000000000" + "07" + rest);
         Input asVersion01 = new Input(HexFormat.of().parseHex("5500000000000000" + "8700" + "0d0c0b0a"));
         assertEquals(START, LogLayout.readStart(asVersion01));
     }

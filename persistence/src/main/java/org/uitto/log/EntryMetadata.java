@@ -72,6 +72,9 @@ public final class EntryMetadata {
     /** In a snapshot, before protocol version 6: the removed fields that earlier releases would misread among the {@link #OMISSIONS}. */
     public static final int REMOVED_FIELDS = 30;
 
+    /** In a snapshot of a shared log, from protocol version 7: the ranges in which its parts have no events. */
+    public static final int EVENTLESS_RANGES = 35;
+
     /** The empty metadata. */
     public static final EntryMetadata NONE = new EntryMetadata(new TreeMap<>());
 

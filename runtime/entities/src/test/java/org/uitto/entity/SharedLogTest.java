@@ -11,6 +11,7 @@ import static org.uitto.entity.PurseCluster.joined;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -306,6 +307,32 @@ class SharedLogTest {
         cluster.stop("a");
         ActorSystem<Void> keeping = start("a", "uitto.events.keep = all");
         assertInstanceOf(EventsGoneException.class, failureOf(() -> eventsOf(keeping, Purse.KEY, EventOffset.NONE)));
+    }
+
+    @Test
+    @Tag("long") // The shortest period is one minute.
+    void theOffsetOfAnIdleTypeOutlivesTheRetentionPeriod() {
+        create(LINE + "uitto { events.keep = 60 s, snapshot.retained-log-bytes = 1 B }", List.of("a"));
+        ActorSystem<Void> first = start("a", "");
+        put(first, KEPT, "anna", 1);
+        EventOffset stored = joined(Events.of(first).endOffset(KEPT).runWith(Sink.head(), first));
+        put(first, Purse.KEY, "anna", 2);
+        EventOffset ofBusyType = joined(Events.of(first).endOffset(Purse.KEY).runWith(Sink.head(), first));
+        Waiting.waitAtMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> {
+                    put(first, Purse.KEY, "anna", 2);
+                    snapshot("a");
+                    assertInstanceOf(
+                            EventsGoneException.class, failureOf(() -> eventsOf(first, Purse.KEY, ofBusyType)));
+                });
+        cluster.stop("a");
+        ActorSystem<Void> system = start("a", "");
+
+        assertEquals(List.of(), eventsOf(system, KEPT, stored));
+        put(system, KEPT, "anna", 3);
+        assertEquals(List.of(new Purse.Changed(3)), eventsOf(system, KEPT, stored));
+        assertInstanceOf(EventsGoneException.class, failureOf(() -> eventsOf(system, KEPT, EventOffset.NONE)));
     }
 
     @Test

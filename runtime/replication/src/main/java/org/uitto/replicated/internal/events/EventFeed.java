@@ -32,6 +32,7 @@ import org.uitto.log.EntryBatch;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.part.EventlessRanges;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
@@ -69,7 +70,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
             LongSupplier clock,
             Supplier<EventPageSenderInfo> origin,
             ErasedEventFilter.EntityReader entities,
-            @Nullable SharedLog sharedLog) {
+            @Nullable SharedLog sharedLog,
+            EventlessRanges eventless) {
         /** Creates the parameters for a group that is not a shared log. */
         public FeedSetup(
                 ActorRef<RaftInput> raft,
@@ -77,7 +79,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 LongSupplier clock,
                 Supplier<EventPageSenderInfo> origin,
                 ErasedEventFilter.EntityReader entities) {
-            this(raft, retention, clock, origin, entities, null);
+            this(raft, retention, clock, origin, entities, null, new EventlessRanges());
         }
     }
 
@@ -220,22 +222,23 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     }
 
     private Behavior<Input> onPartRequest(GetPartEvents request) {
+        long firstIndex = Math.max(request.firstIndex(), sharedLog().firstIndexOf(request.part()));
+        long nextIndex = Math.min(setup.eventless().nextIndexOf(request.part(), firstIndex), applied.lastIndex());
         Reader reader = new Reader(
                 new GetEvents(request.firstIndex(), request.replyTo(), true, request.versions()),
                 request.part(),
-                Math.max(request.firstIndex(), sharedLog().firstIndexOf(request.part())));
+                Math.max(firstIndex, nextIndex));
         return request.entityId().isEmpty()
                 ? onRequest(reader)
                 : onEntityRequest(reader, InPart.keyOf(request.part(), request.entityId()));
     }
 
     private boolean isOfIdlePart(Reader reader) {
-        return reader.part() != null && reader.firstIndex() > sharedLog().lastIndexOf(reader.part());
+        return reader.part() != null
+                && setup.eventless().nextIndexOf(reader.part(), reader.firstIndex()) > applied.lastIndex();
     }
 
-    /** A part whose events are newer than the last {@link Applied} is not idle any more. */
     private Behavior<Input> onIdlePartsDue() {
-        serveApplied(ofIdleParts);
         ofIdleParts.forEach(reader -> reply(
                 reader, new EventPage(reader.firstIndex(), applied.lastIndex(), 0, ByteString.emptyByteString())));
         ofIdleParts.clear();
@@ -273,8 +276,9 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     @SuppressWarnings("ReferenceEquality")
     private void serveApplied(List<Reader> requests) {
         requests.removeIf(request -> {
-            boolean isApplied =
-                    requests == ofIdleParts ? !isOfIdlePart(request) : request.firstIndex() <= applied.lastIndex();
+            boolean isApplied = requests == ofIdleParts
+                    ? request.firstIndex() > applied.lastIndex() || !isOfIdlePart(request)
+                    : request.firstIndex() <= applied.lastIndex();
             if (isApplied) {
                 onRequest(request);
             }

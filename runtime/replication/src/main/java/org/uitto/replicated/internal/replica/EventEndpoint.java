@@ -82,8 +82,14 @@ final class EventEndpoint {
         ActorRef<EventFeed.Input> open = feed;
         if (open == null) {
             open = context.spawn(
-                    EventFeed.create(
-                            new FeedSetup(raft, retention, clock, lineage::origin, applied::entityOf, sharedLog)),
+                    EventFeed.create(new FeedSetup(
+                            raft,
+                            retention,
+                            clock,
+                            lineage::origin,
+                            applied::entityOf,
+                            sharedLog,
+                            applied.eventless())),
                     "events",
                     DispatcherSelector.sameAsParent());
             context.watch(open); // If the feed fails, the replica restarts with it.

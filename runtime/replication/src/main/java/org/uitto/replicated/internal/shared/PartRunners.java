@@ -154,10 +154,7 @@ final class PartRunners {
     SharedState onCommitted(SharedState state, Consumer<PartRunner> onTouched) {
         Set<String> due = touched;
         touched = new LinkedHashSet<>();
-        state.forEachChangedSince(committed, row -> {
-            due.add(row.name());
-            log.onChanged(row.name(), host.appliedIndex());
-        });
+        state.forEachChangedSince(committed, row -> due.add(row.name()));
         if (state.catalog != committed.catalog) {
             log.onCommitted(state.catalog);
             due.stream().filter(state.catalog::isRetired).forEach(this::drop);

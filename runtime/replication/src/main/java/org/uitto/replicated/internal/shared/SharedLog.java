@@ -1,7 +1,6 @@
 package org.uitto.replicated.internal.shared;
 
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,7 +31,7 @@ public final class SharedLog {
     final SharedAddressing addressing;
     private final Consumer<LogCommand.PartNames> onParts;
     private final Map<String, PartType> types = new ConcurrentSkipListMap<>();
-    private final Map<String, Long> changeIndexes = new ConcurrentHashMap<>();
+
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile Consumer<String> onAttached = part -> {};
 
@@ -91,15 +90,6 @@ public final class SharedLog {
     public long firstIndexOf(String part) {
         Catalog.Row row = catalog.find(part);
         return row == null ? 1 : row.firstIndex();
-    }
-
-    /** Returns an index after which the applied entries have no event of a part. */
-    public long lastIndexOf(String part) {
-        return changeIndexes.getOrDefault(part, Long.MAX_VALUE);
-    }
-
-    void onChanged(String part, long appliedIndex) {
-        changeIndexes.put(part, appliedIndex);
     }
 
     void onCommitted(Catalog committed) {

@@ -34,8 +34,11 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.InheritedState;
+import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.part.EventlessRanges;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.release.AppliedState;
 import org.uitto.replicated.internal.release.GroupClasses;
@@ -72,6 +75,7 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     private boolean isDiscarded;
     private boolean isOpening;
 
+    private final EventlessRanges eventless = new EventlessRanges();
     private Erasures erasures = Erasures.NONE;
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
     private Runnable roomCheck = () -> {};
@@ -282,6 +286,11 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return reader.entityOf(events, writtenAs, own);
     }
 
+    /** Returns where the parts of a shared log have no events. Any thread may use the result. */
+    public EventlessRanges eventless() {
+        return eventless;
+    }
+
     /** Returns the lineage of the applied entries. */
     public Lineage lineage() {
         return lineage;
@@ -324,6 +333,7 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         try {
             applyEach(batch, leadership);
             applyPending();
+            eventless.onApplied(index);
         } finally {
             pendingEvents.clear();
             codec.endBatch();
@@ -383,6 +393,8 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
             Optional<Event> event = reader.next(schemas, index);
             if (event.isPresent()) {
                 recordImpact(event.get());
+            } else {
+                eventless.forgetUpTo(index);
             }
             if (event.isPresent() && reader.skipped.isEmpty()) {
                 pendingEvents.add(event.get());
@@ -404,6 +416,11 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     }
 
     private void recordImpact(Event event) {
+        if (event instanceof InPart inPart
+                && !((inPart.value() instanceof UnreadEvent unread ? unread.outline() : inPart.value())
+                        instanceof RowsChanged)) {
+            eventless.onEvent(inPart.part(), index); // Readers get no changes of rows.
+        }
         EntityAddressing.Subject subject = entities.subjectOf(event);
         lastChangedSlice = subject.isOfApplication() ? subject.slice() : lastChangedSlice;
         if (subject.impact() == EntityAddressing.Impact.DROPS_COPIES) {
@@ -571,6 +588,8 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         restoredSchemas.addAll(codec.readSchemas(ofState, 0, ofState.length).all());
         reader.skipped = new UnknownDataTracker();
         index = position.index();
+        metadata.get(EntryMetadata.EVENTLESS_RANGES)
+                .ifPresentOrElse(ranges -> eventless.restore(ranges, index), () -> eventless.forgetUpTo(index));
         origin = metadata.get(EntryMetadata.STATE_ORIGIN)
                 .map(new StateOrigin(codec, classes)::restore)
                 .orElse(StateOrigin.INITIAL);

@@ -32,6 +32,7 @@ import org.uitto.replicated.internal.release.GroupClasses;
 import org.uitto.replicated.internal.release.RemovedFields;
 import org.uitto.replicated.internal.release.SnapshotControl;
 import org.uitto.replicated.internal.release.StateOrigin;
+import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
@@ -362,9 +363,13 @@ public final class Snapshotter implements SnapshotControl {
         long origin = applied.origin();
         long index = applied.index();
         StateVersion<?> version = applied.version();
+        EntryMetadata withRanges = applied.state() instanceof SharedState
+                ? otherMetadata.with(
+                        EntryMetadata.EVENTLESS_RANGES, applied.eventless().toBytes())
+                : otherMetadata;
         return content -> {
             EntryMetadata withViews =
-                    SnapshotCodec.with(otherMetadata, EntryMetadata.VIEW_CHECKSUMS, version.builtViews());
+                    SnapshotCodec.with(withRanges, EntryMetadata.VIEW_CHECKSUMS, version.builtViews());
             EntryMetadata logMetadata =
                     erasures.lastIndex() == 0 ? withViews : withViews.with(EntryMetadata.ERASURES, erasures.toBytes());
             try {

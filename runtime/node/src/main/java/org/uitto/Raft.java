@@ -3,6 +3,7 @@ package org.uitto;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -143,9 +144,15 @@ public final class Raft implements Extension {
      * the node remains a member; {@link #start} restarts the replica. The group stays available as long as the other
      * nodes form a majority.
      *
-     * @return completes when the replica has stopped
+     * @return completes when the replica has stopped; fails with an {@link IllegalArgumentException} for an entity type in a shared log
      */
     public CompletionStage<Done> stop(String name) {
+        Optional<String> log = hosting.aliases().logOf(name);
+        if (log.isPresent()) {
+            return CompletableFuture.failedFuture(new IllegalArgumentException(
+                    name + " is in a shared log, and has no replica of its own. To stop all types of that log, stop "
+                            + log.get() + "."));
+        }
         return hosting.stop(new GroupId(name));
     }
 

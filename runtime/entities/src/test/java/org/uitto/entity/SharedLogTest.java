@@ -288,6 +288,44 @@ class SharedLogTest {
 
     @Test
     @Tag("thorough")
+    void aLogThatWasStartedForAnExistingTypeStopsAgain(@TempDir Path emptyDisk) {
+        create("", NODES);
+        NODES.forEach(node -> start(node, ""));
+        put(cluster.system("a"), KEPT, "anna", 7);
+        put(cluster.system("a"), Purse.KEY, "anna", 7);
+        joined(members(cluster.system("a")).all());
+        NODES.forEach(cluster::stop);
+        ActorSystem<Void> first =
+                start("c", LINE + "uitto.data-directory = " + ConfigUtil.quoteString(emptyDisk.toString()));
+        Waiting.await().until(() -> Raft.get(first).groups().contains(LOG));
+
+        start("a", LINE);
+        start("b", LINE);
+
+        assertEquals(7, look(first, KEPT, "anna"));
+        Waiting.await()
+                .untilAsserted(() -> assertEquals(
+                        List.of("entities-KeptPurse", "entities-Member", "entities-Purse"),
+                        Raft.get(first).groups().stream().map(GroupId::value).toList()));
+    }
+
+    @Test
+    @Tag("thorough")
+    void initStartsAStoppedLogAgain() {
+        create(LINE, List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        put(system, Purse.KEY, "anna", 5);
+        Throwable refusal = failureOf(() -> joined(Raft.get(system).stop("entities-Purse")));
+        assertTrue(refusal.toString().contains("stop shared-main"), refusal::toString);
+        joined(Raft.get(system).stop(LOG.value()));
+
+        ClusterSharding.get(system).init(Purse.entity());
+
+        assertEquals(6, put(system, Purse.KEY, "anna", 1));
+    }
+
+    @Test
+    @Tag("thorough")
     void aStreamHasEveryEventOrFails() {
         create(LINE + "uitto.snapshot.retained-log-bytes = 1 B", List.of("a"));
         ActorSystem<Void> system = start("a", "");

@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -7,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
@@ -93,14 +95,36 @@ final class LocalSharedLogs {
                     new SharedLog.PartType(() -> StateMachineDefinition.of(anyType.transactionKeys()), false));
             started.put(group, log); // First, because the replica may report its parts at once.
             try {
-                hosting.start(new ReplicaDefinition(
-                        group, log::behavior, Set.of(), Optional.empty(), OptionalInt.empty(), Optional.empty()));
+                startReplica(group, log);
             } catch (RuntimeException e) {
                 started.remove(group);
                 throw e;
             }
         }
         return log;
+    }
+
+    private void startReplica(GroupId group, SharedLog log) {
+        hosting.start(new ReplicaDefinition(
+                group, log::behavior, Set.of(), Optional.empty(), OptionalInt.empty(), Optional.empty()));
+    }
+
+    /** Starts the replica of a log again, if the application has stopped it. For any thread. */
+    void restart(GroupId group) {
+        SharedLog log = started.get(group);
+        if (log != null) {
+            startReplica(group, log);
+        }
+    }
+
+    /** Stops the replicas that were started for a type that has turned out to be elsewhere. Such a log would never get a leader. */
+    void stopUnlisted(Predicate<GroupId> isNeeded) {
+        for (GroupId group : List.copyOf(started.keySet())) {
+            if (!listed().contains(group) && !unlisted.contains(group) && !isNeeded.test(group)) {
+                started.remove(group);
+                var unused = hosting.stop(group);
+            }
+        }
     }
 
     /** Runs a type in a log as soon as that has it. */

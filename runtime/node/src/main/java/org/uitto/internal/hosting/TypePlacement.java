@@ -105,6 +105,9 @@ public final class TypePlacement {
     /** The logs that the last census has shown. */
     private Set<GroupId> seenLogs = Set.of();
 
+    /** The logs of which any census has shown data. */
+    private final Set<GroupId> logsWithData = new HashSet<>();
+
     private volatile @Nullable LocalSharedLogs logs;
     private boolean isWaiting;
     private boolean isScheduled;
@@ -131,6 +134,10 @@ public final class TypePlacement {
                         && aliases.logOf(type.group()).isEmpty()) {
                     type.startOwnGroups();
                 }
+            }
+            LocalSharedLogs local = logs;
+            if (earlier != null && local != null) {
+                aliases.logOf(placed.group()).ifPresent(local::restart);
             }
         } finally {
             if (earlier == null) {
@@ -283,6 +290,8 @@ public final class TypePlacement {
             return;
         }
         pending.removeIf(this::settle);
+        logs.stopUnlisted(log -> logsWithData.contains(log)
+                || in(Phase.NEW).stream().anyMatch(placed -> placed.log().equals(log)));
         if (pending.isEmpty() || isWaiting) {
             return;
         }
@@ -427,6 +436,7 @@ public final class TypePlacement {
 
     private void onCensus(List<Placed> asked, PlacementCensus found, boolean isComplete) {
         seenLogs = found.logs();
+        seenLogs.stream().filter(found::hasData).forEach(logsWithData::add);
         Set<GroupId> existing = new TreeSet<>(logs().listed());
         seenLogs.stream().filter(found::mayHaveData).forEach(existing::add);
         List<Placed> ready = new ArrayList<>();

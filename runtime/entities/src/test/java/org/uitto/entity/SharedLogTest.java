@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -307,6 +308,30 @@ class SharedLogTest {
                 .untilAsserted(() -> assertEquals(
                         List.of("entities-KeptPurse", "entities-Member", "entities-Purse"),
                         Raft.get(first).groups().stream().map(GroupId::value).toList()));
+    }
+
+    @Test
+    @Tag("thorough")
+    void anUnreadableOrForeignCommandIsRejectedAndStopsNoType() {
+        create(LINE, List.of("a", "newer"));
+        cluster.withJoining("newer");
+        ActorSystem<Void> system = start("a", "");
+        put(system, Purse.KEY, "anna", 5);
+        ActorSystem<Void> newer =
+                cluster.startNode("newer", "uitto.kryo.registrations.\"org.uitto.entity.Purse$Command\".Put = 1300");
+
+        Throwable unreadable = failureOf(() -> put(newer, Purse.KEY, "anna", 1));
+        Throwable withoutEntity = failureOf(() -> joined(AskPattern.ask(
+                Raft.get(system).ref(Purse.Command.class, "entities-Purse"),
+                Purse.Look::new,
+                TIMEOUT,
+                system.scheduler())));
+
+        assertInstanceOf(ReplicationException.Rejected.class, unreadable);
+        assertTrue(unreadable.toString().contains("1300"), unreadable::toString);
+        assertInstanceOf(ReplicationException.Rejected.class, withoutEntity);
+        assertEquals(7, put(system, KEPT, "anna", 7));
+        assertEquals(5, look(system, Purse.KEY, "anna"));
     }
 
     @Test

@@ -314,7 +314,9 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                             log.addressing.addressOf(command).entityId()))
                     : null;
         }
-        Object first = runner.machine.prerequisite(stateOf(state, runner), inPart.value());
+        Object first = inPart.value() instanceof CodecException
+                ? null
+                : runner.machine.prerequisite(stateOf(state, runner), inPart.value());
         return first == null ? null : new InPart(inPart.part(), first);
     }
 

@@ -127,12 +127,11 @@ final class CommandProposer<Command, Event, State> {
         CommandOrigin origin = queued.origin;
         Command command = queued.command;
         String entityId = queued.entityId;
-        if (postpone(queued)) {
-            return true;
-        }
-
         Rejection rejection;
         try {
+            if (postpone(queued)) {
+                return true;
+            }
             Decision<Event, State> decision = machine.handle(speculative, traced(command, origin.handling()));
             maxPendingCount = decision.isConsumed() ? decision.maxPendingCount() : maxPendingCount;
             if (!decision.events().isEmpty()) {

@@ -25,6 +25,7 @@ import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -41,6 +42,7 @@ import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
+import org.uitto.replicated.internal.shared.SharedStateMachine;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 
 /**
@@ -367,7 +369,7 @@ public final class LeaderTermState<Command, Event, State> {
         } else if (isOverloaded()) {
             fail(origin, Failure.OVERLOADED, overloadMessage());
             return true; // Later commands wait until the proxy has retried it or given it up.
-        } else if (!mustWait && command instanceof CodecException unreadable) {
+        } else if (!mustWait && unwrapIfRunning(command) instanceof CodecException unreadable) {
             proposer.reject(session, origin, null, Rejection.of(String.valueOf(unreadable.getMessage())));
         } else if (!mustWait
                 && setup.dispute().get().isPresent()
@@ -387,6 +389,15 @@ public final class LeaderTermState<Command, Event, State> {
     private QueuedCommand<Command> queued(
             LeaderSession session, CommandOrigin origin, Object command, @Nullable String entityId) {
         return new QueuedCommand<>(session, origin, (Command) command, entityId, entities.participantsOf(command));
+    }
+
+    /** A leader that does not run a part of a shared log lacks its classes, which says nothing about the command. */
+    private Object unwrapIfRunning(Object command) {
+        return command instanceof InPart inPart
+                        && machine instanceof SharedStateMachine shared
+                        && shared.isRunning(inPart.part())
+                ? inPart.value()
+                : command;
     }
 
     /** Handles a command now, or leaves it in its entity's mailbox. Returns false if it has to wait in its session instead. */

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -332,6 +333,27 @@ class SharedLogTest {
         assertInstanceOf(ReplicationException.Rejected.class, withoutEntity);
         assertEquals(7, put(system, KEPT, "anna", 7));
         assertEquals(5, look(system, Purse.KEY, "anna"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aLogTakesHundredsOfTypes() {
+        create(LINE, List.of("a"));
+        List<EntityTypeKey<Purse.Command>> keys = IntStream.range(0, 640)
+                .mapToObj(number -> EntityTypeKey.create(Purse.Command.class, "Purse" + number))
+                .toList();
+        for (int round = 1; round <= 2; round++) {
+            cluster.stop("a");
+            ActorSystem<Void> system = cluster.startNode("a");
+            keys.forEach(key ->
+                    ClusterSharding.get(system).init(Entity.of(key, context -> new KeptPurse(context.getEntityId()))));
+
+            for (EntityTypeKey<Purse.Command> key : keys) {
+                assertEquals(round, put(system, key, "anna", 1));
+            }
+            assertEquals(keys.size(), partsOn("a").size());
+            snapshot("a");
+        }
     }
 
     @Test

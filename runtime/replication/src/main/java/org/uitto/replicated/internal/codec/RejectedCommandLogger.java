@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.part.InPart;
 
 /**
  * Logs rejected commands: with a stack trace the first time that a command class fails with this exception at this
@@ -26,7 +27,9 @@ public final class RejectedCommandLogger {
      * @param problem the text that follows the command's class name
      */
     public void logRejection(Object command, String problem, Throwable reason) {
-        String name = command.getClass().getName();
+        String name = command instanceof InPart inPart
+                ? inPart.message().getClass().getName() + " of " + inPart.part()
+                : command.getClass().getName();
         Level level = reason instanceof CodecException ? Level.ERROR : Level.WARN;
         String location =
                 Arrays.stream(reason.getStackTrace()).limit(1).toList().toString();

@@ -71,11 +71,6 @@ final class StoredValueCheck {
         this.replies = applied.sessions().replies().iterator();
     }
 
-    /** Only the latest state may be read from the disk store. */
-    private Rows rows() {
-        return StoredValues.rowsOf(applied.partStates().get(part));
-    }
-
     /** Returns the estimated CPU time so far. */
     long costNanos() {
         return valueCount * NANOS_PER_VALUE;
@@ -87,6 +82,7 @@ final class StoredValueCheck {
 
     /** Checks the next values, and returns whether they were the last. */
     boolean step() {
+        Map<String, @Nullable Object> states = applied.partStates(); // Only the latest may be read from the disk store.
         for (long bytes = 0; bytes < BYTES_PER_STEP; bytes += BYTES_PER_VALUE) {
             if (stash.hasNext()) {
                 bytes += check(stash.next(), Place.STASH);
@@ -98,10 +94,11 @@ final class StoredValueCheck {
                 bytes += check(StoredValue.ofBytes(keyedCommands.next(), kryo), Place.REPLIES);
             } else if (nextKey == null && parts.hasNext()) {
                 part = parts.next();
-                nextKey = StoredReplies.first(rows()).orElse(null);
+                nextKey = StoredReplies.first(StoredValues.rowsOf(states.get(part)))
+                        .orElse(null);
             } else if (nextKey == null) {
                 return true;
-            } else if (!loadKeys(nextKey)) {
+            } else if (!loadKeys(StoredValues.rowsOf(states.get(part)), nextKey)) {
                 return false;
             }
         }
@@ -109,9 +106,9 @@ final class StoredValueCheck {
     }
 
     /** Returns whether the page at {@code from} has arrived. A read that fails is repeated, until the replica replaces its store. */
-    private boolean loadKeys(RowKey from) {
+    private boolean loadKeys(Rows rows, RowKey from) {
         CompletableFuture<StoredReplies.Page> page =
-                keyPage == null ? StoredReplies.read(rows(), from).toCompletableFuture() : keyPage;
+                keyPage == null ? StoredReplies.read(rows, from).toCompletableFuture() : keyPage;
         boolean isDone = page.isDone();
         keyPage = isDone ? null : page;
         if (!isDone || page.isCompletedExceptionally()) {

@@ -77,6 +77,7 @@ final class PartRunners {
 
     private SharedState committed = SharedState.EMPTY;
     private boolean isStopped;
+    private boolean isReportDue;
 
     PartRunners(SharedLog log, StateMachineContext context, PartHost host, Listener listener) {
         this.log = log;
@@ -182,7 +183,7 @@ final class PartRunners {
         rewriteProgress.remove(part);
         builtViews.remove(part);
         opening.remove(part);
-        setup.replica().execute(host::onPartsChanged);
+        reportChange();
     }
 
     /** Returns the state of the part, if it runs. */
@@ -257,9 +258,20 @@ final class PartRunners {
                         setup.handOver()));
     }
 
+    /** Reports once for all parts that start together, because the replica then checks every part again. */
+    private void reportChange() {
+        if (!isReportDue) {
+            isReportDue = true;
+            setup.replica().execute(() -> {
+                isReportDue = false;
+                host.onPartsChanged();
+            });
+        }
+    }
+
     private void onEnded(Row row) {
         opening.remove(row.name());
-        setup.replica().execute(host::onPartsChanged);
+        reportChange();
     }
 
     /** A failure of the disk concerns the whole replica, which restarts or copies the state of a peer. */

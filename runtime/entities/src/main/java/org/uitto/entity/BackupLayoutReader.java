@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
@@ -56,7 +57,7 @@ public final class BackupLayoutReader implements EntityLayoutReader {
         EntityTypeKey<?> key = new EntityTypeKey<>(type);
         LayoutReader reader = new LayoutReader(node, key);
         return reader.read(Consistency.linearizable(), false)
-                .thenApply(layout -> describe(key, layout))
+                .thenApply(layout -> describe(node, key, layout))
                 .exceptionallyCompose(failure -> {
                     if (StageFailures.causeOf(failure) instanceof ReplicationException.Rejected) {
                         return completedFuture(Layout.UNSPLIT); // An ordinary actor with such a name.
@@ -69,19 +70,31 @@ public final class BackupLayoutReader implements EntityLayoutReader {
                 });
     }
 
-    private static Layout describe(EntityTypeKey<?> key, GroupLayout layout) {
-        Set<String> splitOff = groupsOf(key, layout, Split::isEffective);
+    private static Layout describe(EntityNode node, EntityTypeKey<?> key, GroupLayout layout) {
+        node.learnParts(key, layout);
+        List<String> names = layout.everOwned(0, EntityTypeKey.SLICES - 1).stream()
+                .map(number -> GroupLayout.nameOf(key, number))
+                .sorted()
+                .toList();
+        Set<String> ofMoves = groupsOf(key, layout, split -> split.isMove() && split.isEffective())
+                        .isEmpty()
+                ? Set.of()
+                : names.stream()
+                        .flatMap(name -> Stream.of(name, node.raftGroupOf(name)))
+                        .collect(Collectors.toSet());
+        Set<String> splitOff = groupsOf(key, layout, split -> split.isEffective() && !split.isMove());
         Set<String> withoutSlices = new HashSet<>(groupsOf(key, layout, split -> !split.isEffective()));
         if (layout.initialGroups() > 0) {
             IntStream.range(layout.nextNumber(), EntityTypeKey.SLICES)
                     .forEach(number -> withoutSlices.add(GroupLayout.nameOf(key, number)));
         }
         return new Layout(
-                ownersIn(key, layout),
+                names.stream().filter(name -> node.logOf(name).isEmpty()).toList(),
                 withoutSlices,
                 splitOff,
                 layout.pending().map(split -> split.phase().name()).orElse(""),
-                layout.pending().filter(Split::isBeforeCut).isPresent());
+                layout.pending().filter(Split::isBeforeCut).isPresent(),
+                ofMoves);
     }
 
     private static List<String> ownersIn(EntityTypeKey<?> key, GroupLayout layout) {

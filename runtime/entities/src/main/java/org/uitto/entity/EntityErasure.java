@@ -73,11 +73,12 @@ public final class EntityErasure {
                 routers.apply(typeKey)
                         .ask(
                                 timeout,
-                                (layout, remaining) -> eraseInAll(
-                                        typeKey,
-                                        groupsIn(layout, typeKey, Optional.of(entityId)),
-                                        entityId,
-                                        remaining)));
+                                (known, remaining) -> withoutMove(typeKey, known)
+                                        .thenCompose(layout -> eraseInAll(
+                                                typeKey,
+                                                groupsIn(layout, typeKey, Optional.of(entityId)),
+                                                entityId,
+                                                remaining))));
     }
 
     /**
@@ -101,6 +102,20 @@ public final class EntityErasure {
         return erased.thenCompose(done -> messagesOf(typeKey, groups, entityId, deadline::remaining)
                         .run())
                 .thenApply(done -> Done.getInstance());
+    }
+
+    /** Returns a layout without a pending move, whose handover would keep a copy of the entity. */
+    private CompletionStage<GroupLayout> withoutMove(EntityTypeKey<?> typeKey, GroupLayout known) {
+        return known.pendingMove().isEmpty()
+                ? CompletableFuture.completedFuture(known)
+                : routers.apply(typeKey).refresh().thenApply(current -> {
+                    if (current.pendingMove().isPresent()) {
+                        throw new IllegalStateException("Nothing was erased, because entity type " + typeKey.name()
+                                + " is being moved. Erase the entity when \"uitto move " + typeKey.name()
+                                + "\" shows that the move is complete.");
+                    }
+                    return current;
+                });
     }
 
     private MessageErasure messagesOf(

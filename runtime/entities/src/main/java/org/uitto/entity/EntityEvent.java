@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.internal.schema.SerializedFromField;
 import org.uitto.replicated.NumberedEvent;
@@ -162,6 +163,19 @@ public sealed interface EntityEvent extends KryoSerializable {
      * @param group the 0-based number of that group
      */
     record SlicesReleased(int group) implements EntityEvent {
+        @Override
+        public String entityId() {
+            return "";
+        }
+    }
+
+    /**
+     * Adds a part of the entities that a move copies to its new group. It belongs to no entity, and no stream or history has it.
+     *
+     * @hidden
+     */
+    @InternalApi
+    record ChunkCopied(long moveId, MoveCommand.Chunk chunk) implements EntityEvent {
         @Override
         public String entityId() {
             return "";

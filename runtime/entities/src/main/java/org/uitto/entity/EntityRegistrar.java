@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import org.uitto.entity.internal.rebuild.HistoryPosition;
 import org.uitto.entity.internal.rebuild.RebuildCommand;
+import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.CheckpointedEntities;
 import org.uitto.entity.internal.storage.DurableMailbox;
@@ -70,6 +71,14 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(SplitCommand.Slices.class, 656);
         registrations.register(EntityEvent.SplitUpdated.class, 488);
         registrations.register(EntityEvent.SlicesMoved.class, 489);
+        registrations.register(MoveCommand.Measure.class, 860);
+        registrations.register(MoveCommand.Size.class, 861);
+        registrations.register(MoveCommand.GetProgress.class, 862);
+        registrations.register(MoveCommand.Progress.class, 863);
+        registrations.register(MoveCommand.SendChunk.class, 864);
+        registrations.register(MoveCommand.Chunk.class, 865);
+        registrations.register(MoveCommand.WriteChunk.class, 866);
+        registrations.register(EntityEvent.ChunkCopied.class, 867);
         registrations.register(EntityCommand.Erase.class, 490);
         registrations.register(EntityEvent.Erased.class, 491);
         registrations.register(EntityEvent.SlicesReleased.class, 494);

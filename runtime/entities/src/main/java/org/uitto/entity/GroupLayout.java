@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.internal.storage.SliceRange;
@@ -42,17 +43,34 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
 
     /** Returns the slices of the groups that own some, in slice order. */
     public List<SliceRange> ranges() {
-        return everOwned(0, EntityTypeKey.SLICES - 1).stream()
-                .map(this::rangeOf)
+        return routedRanges()
+                .filter(range -> !range.isEmpty())
                 .sorted(Comparator.comparingInt(SliceRange::firstSlice))
                 .toList();
+    }
+
+    /** Returns the empty ranges of the groups that moves have left. */
+    public List<SliceRange> vacated() {
+        return routedRanges().filter(SliceRange::isEmpty).toList();
+    }
+
+    private Stream<SliceRange> routedRanges() {
+        return IntStream.range(0, nextNumber())
+                .filter(number -> number < initialGroups
+                        || splits.get(number - initialGroups).isRouted())
+                .mapToObj(this::rangeOf);
+    }
+
+    /** Returns the move that is in progress. */
+    public Optional<Split> pendingMove() {
+        return pending().filter(Split::isMove);
     }
 
     /** Returns the slices that a group owns now. */
     public SliceRange rangeOf(int number) {
         SliceRange range = originalRangeOf(number);
         for (Split split : splits) {
-            if (split.parent() == number && split.isEffective()) {
+            if (split.parent() == number && split.isRouted()) {
                 range = range.endingAt(split.firstSlice());
             }
         }
@@ -72,7 +90,7 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
     public int ownerOf(int slice) {
         for (int i = splits.size() - 1; i >= 0; i--) {
             Split split = splits.get(i);
-            if (split.isEffective() && slice >= split.firstSlice() && slice < split.endSlice()) {
+            if (split.isRouted() && slice >= split.firstSlice() && slice < split.endSlice()) {
                 return split.number();
             }
         }
@@ -123,7 +141,7 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
     /** Returns one more than the highest number of a group that owns slices. */
     public int ownerNumberBound() {
         for (int i = splits.size() - 1; i >= 0; i--) {
-            if (splits.get(i).isEffective()) {
+            if (splits.get(i).isRouted()) {
                 return splits.get(i).number() + 1;
             }
         }
@@ -143,7 +161,9 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
                 && splits.size() < MAX_SPLITS
                 && next.number() == nextNumber()
                 && next.parent() == parent.number()
-                && next.firstSlice() > parent.firstSlice()
+                && (next.isMove()
+                        ? next.firstSlice() == 0 && parent.isWhole()
+                        : next.firstSlice() > parent.firstSlice())
                 && next.endSlice() == parent.endSlice()
                 && !next.members().isEmpty();
     }

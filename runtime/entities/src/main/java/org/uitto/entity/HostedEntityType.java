@@ -27,6 +27,7 @@ import org.uitto.entity.internal.routing.SharedLogSettings;
 import org.uitto.entity.internal.split.AutoSplitter;
 import org.uitto.entity.internal.split.GroupUsage;
 import org.uitto.entity.internal.split.Handovers;
+import org.uitto.entity.internal.split.MoveAdmission;
 import org.uitto.entity.internal.split.SplitCoordinator;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
@@ -70,6 +71,7 @@ final class HostedEntityType<Command> {
     private final Handovers handovers = new Handovers();
     private final SplitCoordinator coordinator;
     private final AutoSplitter autoSplitter;
+    private final MoveAdmission admission;
 
     // The fields below are guarded by this object's lock.
     private final Set<Integer> running = new HashSet<>();
@@ -77,7 +79,7 @@ final class HostedEntityType<Command> {
     /** The groups that wait for their slices, by number. They do not count for the health of this node yet. */
     private final Map<Integer, CompletableFuture<Boolean>> planned = new HashMap<>();
 
-    private boolean hasOwnGroups;
+    private boolean followsLayout;
     private GroupLayout layout = GroupLayout.of(0);
 
     private long pollCount;
@@ -102,6 +104,7 @@ final class HostedEntityType<Command> {
         this.configuredLog = SharedLogSettings.logOf(system.settings().config(), key.name(), configuredCount);
         this.coordinator = new SplitCoordinator(node, key);
         this.autoSplitter = new AutoSplitter(router, key);
+        this.admission = new MoveAdmission(node, key, this::startOthers);
         if (entity.hasConstraints()) {
             var unused = ReleaseId.of(system); // The first call reads the class path, which must not block a replica.
         }
@@ -123,6 +126,11 @@ final class HostedEntityType<Command> {
             @Override
             public void startOwnGroups() {
                 HostedEntityType.this.startOwnGroups();
+            }
+
+            @Override
+            public void onShared() {
+                followLayout(() -> {});
             }
 
             @Override
@@ -152,20 +160,34 @@ final class HostedEntityType<Command> {
                 handovers,
                 splitStateOf(0),
                 usage,
-                new EntityHistory(router, key, layout, 0));
+                new EntityHistory(router, key, layout, 0),
+                false);
     }
 
-    private synchronized void startOwnGroups() {
-        boolean isFirst = !hasOwnGroups;
-        hasOwnGroups = true;
+    private void startOwnGroups() {
+        followLayout(() -> {
+            start(SliceRange.of(0, configuredCount), parametersOfFirst(configuredCount, usageOf(0)));
+            running.clear();
+            startOthers();
+        });
+    }
+
+    /** A type with constraints is never split. */
+    private @Nullable GroupUsage usageOf(int number) {
+        return entity.hasConstraints() ? null : autoSplitter.usageOf(number);
+    }
+
+    /** Runs {@code startGroups}, and from the first call on stores and polls the layout. */
+    private synchronized void followLayout(Runnable startGroups) {
+        boolean isFirst = !followsLayout;
+        followsLayout = true;
         if (isFirst) {
             store = node.layoutStore(key, this::onLayout);
+            if (layout.initialGroups() > 0) {
+                store.accept(layout); // A part may have reported it already.
+            }
         }
-        start(
-                SliceRange.of(0, configuredCount),
-                parametersOfFirst(configuredCount, entity.hasConstraints() ? null : autoSplitter.usageOf(0)));
-        running.clear();
-        startOthers();
+        startGroups.run();
         if (isFirst) {
             awaitFirstLayout();
         }
@@ -199,11 +221,9 @@ final class HostedEntityType<Command> {
     }
 
     private void poll() {
-        if (node.logOf(key.group()).isPresent()) {
-            return; // Its own groups were started only because of the settings.
-        }
+
         CompletableFuture<Participation> participation =
-                node.checks().participation(key.group()).toCompletableFuture();
+                node.checks().participation(node.raftGroupOf(key.group())).toCompletableFuture();
         var unused = participation.thenCompose(this::readIfNeeded).whenComplete((read, failure) -> {
             if (failure == null) {
                 onLayout(read);
@@ -234,7 +254,8 @@ final class HostedEntityType<Command> {
     private synchronized boolean skipsRead() {
         return ++pollCount % Math.max(1, typeCount.getAsInt()) != 0
                 && IntStream.range(0, layout.nextNumber())
-                        .noneMatch(number -> node.checks().mayBeMember(GroupLayout.nameOf(key, number)));
+                        .noneMatch(
+                                number -> node.checks().mayBeMember(node.raftGroupOf(GroupLayout.nameOf(key, number))));
     }
 
     private synchronized void onLayout(GroupLayout next) {
@@ -254,6 +275,7 @@ final class HostedEntityType<Command> {
             }
             layout = next;
             store.accept(next);
+            node.learnParts(key, next);
             // A restored log has splits with the addresses of another cluster. A backup never ends before a cut.
             if (next.pending().filter(Split::isBeforeCut).isPresent()) {
                 router.reader()
@@ -289,11 +311,20 @@ final class HostedEntityType<Command> {
                         count);
     }
 
-    private void startOthers() {
+    private synchronized void startOthers() {
         for (int number = 1; number < layout.nextNumber(); number++) {
             boolean isCancelled =
                     number >= layout.initialGroups() && splitOf(number).phase() == Split.Phase.CANCELLED;
-            if (isCancelled && running.remove(number)) {
+            Optional<Split> move = Optional.of(number)
+                    .filter(own -> own >= layout.initialGroups())
+                    .map(this::splitOf)
+                    .filter(Split::isMove);
+            if (move.filter(split -> !admission.admits(split)).isPresent()) {
+                continue;
+            }
+            if (move.flatMap(Split::log).isPresent()) {
+                hostPart(move.get(), !isCancelled);
+            } else if (isCancelled && running.remove(number)) {
                 node.stop(GroupLayout.nameOf(key, number));
             } else if (!isCancelled && running.add(number)) {
                 startOther(layout.originalRangeOf(number));
@@ -310,17 +341,28 @@ final class HostedEntityType<Command> {
             handovers.initialStateOf(number).thenRun(() -> isInUse.complete(true));
             node.hideUntil(range.groupOf(key), isInUse);
         }
-        start(
+        start(range, parametersOfOther(range, usageOf(number)));
+    }
+
+    private void hostPart(Split move, boolean isWanted) {
+        SliceRange range = layout.originalRangeOf(move.number());
+        node.hostPart(
+                new MovedPart(range.groupOf(key), move.log(), entity, system, parametersOfOther(range, null)),
+                isWanted);
+    }
+
+    private EntityHostParameters parametersOfOther(SliceRange range, @Nullable GroupUsage usage) {
+        int number = range.number();
+        return new EntityHostParameters(
                 range,
-                new EntityHostParameters(
-                        range,
-                        range.groups(),
-                        any -> {},
-                        isLeader -> autoSplitter.onLeadership(number, isLeader),
-                        handovers,
-                        splitStateOf(number),
-                        autoSplitter.usageOf(number),
-                        new EntityHistory(router, key, layout, number)));
+                range.groups(),
+                any -> {},
+                isLeader -> autoSplitter.onLeadership(number, isLeader),
+                handovers,
+                splitStateOf(number),
+                usage,
+                new EntityHistory(router, key, layout, number),
+                number >= layout.initialGroups() && splitOf(number).isMove());
     }
 
     /** Stops hiding a new group that has not got its entities on this node. Returns whether that is due. */

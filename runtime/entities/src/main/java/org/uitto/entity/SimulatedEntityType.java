@@ -20,6 +20,7 @@ import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.GroupCountStore;
 import org.uitto.entity.internal.routing.ViewReader;
+import org.uitto.entity.internal.split.MoveRequest;
 import org.uitto.entity.internal.split.SplitRequest;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -178,6 +179,11 @@ public final class SimulatedEntityType<Command> {
     /** Like {@link EntitySplitting#split(EntityTypeKey, int, Duration)}. */
     public CompletionStage<EntityGroup> split(int firstSlice, Duration timeout) {
         return new SplitRequest(router, entity.typeKey(), layout -> firstSlice, timeout).run();
+    }
+
+    /** Like {@link EntityMoves#toSharedLog} or, without a log, {@link EntityMoves#toOwnGroup}. */
+    public CompletionStage<GroupLayout> move(Optional<String> log, Duration timeout) {
+        return new MoveRequest(router, entity.typeKey(), log.map(HostedType::groupOfLog), timeout).run();
     }
 
     /** Returns the slices that a replica with this state accepts commands for; empty if they are not set yet. */

@@ -2,8 +2,10 @@ package org.uitto.entity;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 
 /**
@@ -13,11 +15,30 @@ import org.uitto.kryo.KryoSerializable;
  * @param parent the number of the group that gives up the slices
  * @param firstSlice the first slice that moves
  * @param endSlice the end of the slices that move, exclusive
+ * @param move null unless all slices move
  * @param members the initial members of the new group, as addresses by node id; empty once the split has ended
  */
 @InternalApi
-public record Split(int number, int parent, int firstSlice, int endSlice, Phase phase, Map<String, String> members)
+public record Split(
+        int number,
+        int parent,
+        int firstSlice,
+        int endSlice,
+        Phase phase,
+        Map<String, String> members,
+        @Nullable Move move)
         implements KryoSerializable {
+    /**
+     * The details of a split of all slices, which changes the place of a type; protocol version 7. See {@code docs/internals/mechanisms/moving.md}.
+     *
+     * @param id distinguishes it from a move with the same number in a history that a restore has ended; never 0
+     * @param log the group of the shared log that has the new group as a part; empty for a group of its own
+     * @param sizeBytes the estimated size of the entities
+     * @param release that of the application, which all nodes must run
+     * @param refusal why it was cancelled; empty otherwise
+     */
+    public record Move(long id, String log, long sizeBytes, long release, String refusal) {}
+
     /** The progress of a split, in order. */
     public enum Phase {
         /** The new group is bootstrapping. */
@@ -37,6 +58,42 @@ public record Split(int number, int parent, int firstSlice, int endSlice, Phase 
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     }
 
+    /** Creates a split that is not a move. */
+    public Split(int number, int parent, int firstSlice, int endSlice, Phase phase, Map<String, String> members) {
+        this(number, parent, firstSlice, endSlice, phase, members, null);
+    }
+
+    public boolean isMove() {
+        return move != null;
+    }
+
+    /** Returns the shared log that a move places the new group in. */
+    public Optional<String> log() {
+        return Optional.ofNullable(move).map(Move::log).filter(log -> !log.isEmpty());
+    }
+
+    /** Returns whether it is a move whose entities may have left the parent, and are not known to be complete in the new group. */
+    public boolean isCopying() {
+        return isMove() && phase == Phase.CUTTING;
+    }
+
+    /** Returns whether requests go to the new group. During a copy they go to the parent, whose refusals make them wait in their router. */
+    boolean isRouted() {
+        return isEffective() && !isCopying();
+    }
+
+    /** Returns this split as cancelled. Only a move records the reason. */
+    public Split cancelled(String reason) {
+        return new Split(
+                number,
+                parent,
+                firstSlice,
+                endSlice,
+                Phase.CANCELLED,
+                Map.of(),
+                move == null ? null : new Move(move.id, move.log, move.sizeBytes, move.release, reason));
+    }
+
     /** Returns whether the split is neither done nor cancelled. */
     public boolean isPending() {
         return phase != Phase.DONE && phase != Phase.CANCELLED;
@@ -54,7 +111,7 @@ public record Split(int number, int parent, int firstSlice, int endSlice, Phase 
 
     public Split in(Phase next) {
         boolean hasEnded = next == Phase.DONE || next == Phase.CANCELLED;
-        return new Split(number, parent, firstSlice, endSlice, next, hasEnded ? Map.of() : members);
+        return new Split(number, parent, firstSlice, endSlice, next, hasEnded ? Map.of() : members, move);
     }
 
     /** Returns whether {@code next} is this split in a phase that may follow the current one. */
@@ -66,6 +123,10 @@ public record Split(int number, int parent, int firstSlice, int endSlice, Phase 
             case RELEASING -> next.phase == Phase.DONE;
             case DONE, CANCELLED -> false;
         };
-        return isNextPhase && in(next.phase).equals(next);
+        return isNextPhase
+                && next.equals(
+                        next.move != null && next.phase == Phase.CANCELLED
+                                ? cancelled(next.move.refusal)
+                                : in(next.phase));
     }
 }

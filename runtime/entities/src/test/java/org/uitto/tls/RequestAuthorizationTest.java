@@ -55,6 +55,7 @@ class RequestAuthorizationTest {
         LogCommand.AddParts LogCommand.GetParts ReplicaInput.GetPartEvents
         MessageCommand.CopiesErased MessageCommand.Deliver MessageCommand.EraseCopies MessageCommand.GetPeers
         MessageCommand.GetRoutes MessageCommand.GetStatus MessageCommand.Pause MessageCommand.Probe MessageCommand.Resume
+        MoveCommand.GetProgress MoveCommand.Measure MoveCommand.SendChunk MoveCommand.WriteChunk
         RangeCommand.Check RangeCommand.Watch Transact.Echo Transact.Header
         OperatorMessage.Login
         PieceMessage.Chunk

@@ -50,6 +50,9 @@ final class BackupJob {
 
     private final Map<String, String> failed = new TreeMap<>();
     private final Set<String> unresponsive = new TreeSet<>();
+    /** Whether a type with a group of its own has moved. Its shared log may be newer than the census. */
+    private volatile boolean hasSeenMove;
+
     private List<String> unlisted = List.of();
     private Set<String> reusingFiles = Set.of();
     private ConsistentCut.Span cutSpan = new ConsistentCut.Span(0, 0);
@@ -217,7 +220,11 @@ final class BackupJob {
                 unlisted = request.actors().isEmpty() ? unlisted(groups.census()) : List.of();
                 writer.restart(groups.isUpgraded() ? unlisted : List.of());
                 try {
+                    MovedTypes moved = settledMoves(groups);
                     writeConsistently(writer, groups, before);
+                    if (hasSeenMove || !groups.census().parts().isEmpty()) {
+                        movedTypes(selector.startedCensus(unresponsive)).requireUnchanged(moved);
+                    }
                     reusingFiles = files.copyAll(writer);
                     break;
                 } catch (UnusableBackupException e) {
@@ -236,6 +243,22 @@ final class BackupJob {
                             ? first.copied() + " own no slices: their splits were cancelled."
                             : String.join(" ", new LinkedHashSet<>(failed.values())));
         }
+    }
+
+    private MovedTypes movedTypes(Census census) {
+        return MovedTypes.read(census, type -> platform.join(backupCluster.layoutOf(type)));
+    }
+
+    /** Waits for the moves that are copying, and adds the groups that moved types need to the selection. */
+    private MovedTypes settledMoves(Selection groups) throws UnusableBackupException {
+        MovedTypes moved = movedTypes(groups.census());
+        for (Map.Entry<String, Layout> type : moved.layouts().entrySet()) {
+            if (type.getValue().isChanging()) {
+                type.setValue(copierOf(type.getKey()).stableLayout());
+            }
+        }
+        moved.complete(groups.copied(), groups.unavailable().keySet());
+        return moved;
     }
 
     /** Returns the cluster name, as reported by the first group that has a leader. */
@@ -371,7 +394,14 @@ final class BackupJob {
                 request.actors().isEmpty(),
                 () -> failed.containsKey(SliceOwners.firstGroupOf(type))
                         ? CompletableFuture.failedFuture(new IllegalStateException("It has no leader"))
-                        : backupCluster.layoutOf(type));
+                        : backupCluster.layoutOf(type).thenApply(this::noteMoves));
+    }
+
+    private Layout noteMoves(Layout layout) {
+        if (!layout.ofMoves().isEmpty()) {
+            hasSeenMove = true;
+        }
+        return layout;
     }
 
     /** Writes one group, or returns the reason why that is not possible. */

@@ -92,7 +92,7 @@ record EntityTypeCopier(Platform platform, String type, boolean isWhole, Supplie
         Layout layout = layout();
         while (layout.isChanging()) {
             if (platform.nanoTime() - startNanos > SPLIT_TIMEOUT.toNanos()) {
-                throw new UnusableBackupException("A split of entity type " + type + " is still in phase "
+                throw new UnusableBackupException("A split or move of entity type " + type + " is still in phase "
                         + layout.phase() + " after " + SPLIT_TIMEOUT.toSeconds() + " s. See \"split " + type + "\".");
             }
             platform.sleep(POLL_INTERVAL);

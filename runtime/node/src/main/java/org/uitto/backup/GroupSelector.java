@@ -197,6 +197,10 @@ final class GroupSelector {
         }
     }
 
+    Census startedCensus(Set<String> unresponsive) {
+        return census(unresponsive, CensusScope.STARTED);
+    }
+
     /**
      * Returns the started groups that have data now, without waiting for the {@code unresponsive} nodes.
      *

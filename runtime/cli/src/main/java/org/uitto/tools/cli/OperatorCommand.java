@@ -15,6 +15,7 @@ import org.uitto.tools.operations.GroupsCommand;
 import org.uitto.tools.operations.IdsCommand;
 import org.uitto.tools.operations.MembersCommand;
 import org.uitto.tools.operations.MessagesCommand;
+import org.uitto.tools.operations.MoveCommand;
 import org.uitto.tools.operations.NodesCommand;
 import org.uitto.tools.operations.QueryCommand;
 import org.uitto.tools.operations.RebuildCommand;
@@ -92,6 +93,7 @@ public final class OperatorCommand extends RootCommand implements ApplicationSet
                 .add("messages", MessagesCommand.class, "List, retry or discard durable messages")
                 .add("erase", EraseCommand.class, "Erase an entity from all disks")
                 .add("split", SplitCommand.class, "Split a group of entities")
+                .add("move", MoveCommand.class, "Move an entity type into a shared log, or out of it")
                 .add("retire", RetireCommand.class, "Delete an entity type or an actor that no node hosts")
                 .task("Back up and recover")
                 .add("backup", BackupCommand.class, "Write a backup of a running cluster")

@@ -15,6 +15,7 @@ import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.split.SplitRequest;
 import org.uitto.events.CompactOffsets;
 import org.uitto.log.GroupId;
@@ -90,15 +91,16 @@ public final class SplitCommand extends ClusterCommand {
         ClusterView view = ClusterView.query(Raft.get(system), cluster.timeout());
         EntityTypeKey<?> key = typeIn(view);
         boolean isType = key.name().equals(named.value());
-        Optional<GroupId> log = view.sharedTypes().logOf(new GroupId(key.group()));
-        if (log.isPresent() && (!isType || count != null || slice != null || yes)) {
-            throw new IllegalArgumentException(
-                    SplitRequest.refusalOfShared(key.name(), log.get().value()));
-        }
         GroupLayout layout = EntitySplitting.of(system)
                 .layout(key, cluster.timeout().multipliedBy(2))
                 .toCompletableFuture()
                 .join();
+        Optional<GroupId> log =
+                view.sharedTypes().logOf(new GroupId(layout.groups(key).get(0).name()));
+        if (log.isPresent() && (!isType || count != null || slice != null || yes)) {
+            throw new IllegalArgumentException(
+                    SplitRequest.refusalOfShared(key.name(), log.get().value()));
+        }
         if (isType && count == null && slice == null) {
             if (yes) {
                 throw new IllegalArgumentException(
@@ -180,7 +182,7 @@ public final class SplitCommand extends ClusterCommand {
                 .distinct()
                 .forEach(parent -> raft.operations()
                         .splitChecks()
-                        .membersForSplit(key.group(), parent)
+                        .membersForSplit(new EntityNode(raft).raftGroupOf(key.group()), parent)
                         .toCompletableFuture()
                         .join());
         layout.pending().ifPresent(split -> printError(EntityGroupTable.describe(key, split)));

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +57,10 @@ public final class SplitChecks {
 
     public SplitChecks(RemoteSplitGroups groups) {
         this.groups = groups;
+    }
+
+    public MoveChecks moves() {
+        return new MoveChecks(groups);
     }
 
     /** Adds addresses at which to look for {@code group}, whose members this node's settings need not list. */
@@ -182,10 +187,22 @@ public final class SplitChecks {
      * snapshot is not new, but left over from an earlier history of the type. Gives the group its parent's protocol version and learners first.
      */
     public CompletionStage<Boolean> isReadyForCut(String parent, String group) {
+        return isReady(parent, group, child -> child.log().snapshot().isEmpty());
+    }
+
+    /** Like {@link #isReadyForCut}, for the new group of a move, which has a state from its start and may take snapshots. */
+    public CompletionStage<Boolean> isReadyForCopy(String parent, String group) {
+        return isReady(parent, group, child -> true);
+    }
+
+    private CompletionStage<Boolean> isReady(String parent, String group, Predicate<GroupStatus> isNew) {
         return groups.leader(parent)
                 .thenCombine(
                         groups.leader(group),
-                        (from, to) -> from.isPresent() && to.isPresent() && canInherit(from.get(), to.get())
+                        (from, to) -> from.isPresent()
+                                        && to.isPresent()
+                                        && isNew.test(to.get())
+                                        && canInherit(from.get(), to.get())
                                 ? inherit(from.get(), to.get())
                                 : completedFuture(false))
                 .thenCompose(isReady -> isReady)
@@ -194,8 +211,7 @@ public final class SplitChecks {
     }
 
     private static boolean canInherit(GroupStatus parent, GroupStatus child) {
-        return child.log().snapshot().isEmpty()
-                && isBootstrapped(child)
+        return isBootstrapped(child)
                 && parent.configuration()
                         .members()
                         .keySet()

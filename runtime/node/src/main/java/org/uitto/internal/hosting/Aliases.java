@@ -31,6 +31,10 @@ public final class Aliases {
         return logs.getOrDefault(group, group);
     }
 
+    public void add(String part, String log) {
+        add(new GroupId(part), new GroupId(log));
+    }
+
     public void add(GroupId part, GroupId log) {
         if (logs.putIfAbsent(part, log) == null) {
             listeners.forEach(listener -> listener.accept(part, log));

@@ -21,6 +21,9 @@ public interface HostedType {
     /** Starts its own groups. */
     void startOwnGroups();
 
+    /** Called once it is known to live in a shared log. */
+    default void onShared() {}
+
     /** Creates the behavior of its first group as a part of a shared log. */
     ReplicatedBehavior<?, ?, ?> part();
 

@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.admin.NonMemberCheck;
@@ -306,7 +307,7 @@ final class ReplicaFactory {
             Optional<EventHistoryLossCheck> history = events.historyCheck(group);
             Optional<ViewLossCheck> views = Optional.of(new ViewLossCheck(system, search.adminClient(), group))
                     .filter(check -> StateMachineDefinition.of(behavior).hasViews());
-            GroupAbsenceCheck absence = bootstraps.absenceCheck(group, bootstrap, inheritsState);
+            GroupAbsenceCheck absence = bootstraps.absenceCheck(group, bootstrap, inheritsState || isFromMove());
             NonMemberCheck nonMember = new NonMemberCheck(search, group, self);
             RaftSetup setup = new RaftSetup(
                     group,
@@ -361,6 +362,12 @@ final class ReplicaFactory {
                     .and(logBudget.observer(group, own.start()))
                     .and(StateMachineDefinition.of(behavior).hostsEntities() ? removal : RoleObserver.NONE)
                     .and(removalCheck());
+        }
+
+        /** Only the layout gives addresses to a later group of an entity type. */
+        private boolean isFromMove() {
+            return actor.addresses().isPresent()
+                    && !SliceOwners.firstGroupOf(group).equals(group);
         }
 
         private RemovalCheck removalCheck() {

@@ -109,7 +109,8 @@ final class RetirementAgent {
         } else if (step == Step.UNMARK) {
             // A node that is no member of the log has not applied the retirement.
             aliases.all().keySet().stream()
-                    .filter(part -> part.equals(name) || aliases.resolve(part).equals(name))
+                    .filter(part -> SliceOwners.firstGroupOf(part).equals(name)
+                            || aliases.resolve(part).equals(name))
                     .forEach(part -> aliases.remove(part, aliases.resolve(part)));
         }
         CompletableFuture<List<GroupId>> result = deletions

@@ -51,6 +51,8 @@ public final class TypePlacement {
         NEW,
         /** Its own groups run, but must not bootstrap until the logs are known to lack it. */
         UNCONFIRMED,
+        /** It is the new group of a move, which adds it to its log. */
+        MOVING,
         OWN,
         SHARED
     }
@@ -61,6 +63,7 @@ public final class TypePlacement {
         final long sinceNanos;
         volatile Phase phase;
         boolean isAttached;
+        volatile boolean isWanted;
 
         /** Why its configured log cannot take it; null if it may. */
         volatile @Nullable String refusal;
@@ -145,6 +148,28 @@ public final class TypePlacement {
                 onChange(placed.group());
             }
         }
+    }
+
+    /**
+     * Runs the new group of a move in its {@linkplain HostedType#configuredLog log}, which is started if necessary.
+     *
+     * @param isWanted false if the move was cancelled. The part then runs only if the log has it
+     */
+    public void hostPart(HostedType part, boolean isWanted) {
+        Placed placed = types.computeIfAbsent(new GroupId(part.group()), group -> {
+            Placed added = new Placed(part, catalogs.nextTypeNumber(), environment.nanoTime());
+            added.phase = Phase.MOVING;
+            return added;
+        });
+        placed.isWanted = isWanted;
+        open(part);
+        onChange(placed.group());
+    }
+
+    /** Makes a log add the part of a move, and returns whether it has it. */
+    public CompletionStage<Boolean> addPart(String log, String part) {
+        return catalogs.add(new GroupId(log), List.of(part))
+                .thenApply(done -> aliases.logOf(part).isPresent());
     }
 
     private synchronized void open(HostedType first) {
@@ -291,7 +316,9 @@ public final class TypePlacement {
         }
         pending.removeIf(this::settle);
         logs.stopUnlisted(log -> logsWithData.contains(log)
-                || in(Phase.NEW).stream().anyMatch(placed -> placed.log().equals(log)));
+                || in(Phase.NEW).stream().anyMatch(placed -> placed.log().equals(log))
+                || in(Phase.MOVING).stream()
+                        .anyMatch(placed -> placed.isWanted && placed.log().equals(log)));
         if (pending.isEmpty() || isWaiting) {
             return;
         }
@@ -338,12 +365,27 @@ public final class TypePlacement {
         Optional<GroupId> log = aliases.logOf(placed.group());
         if (log.isPresent()) {
             return share(placed, log.get());
+        } else if (placed.phase == Phase.MOVING) {
+            return offer(placed);
         } else if (placed.phase == Phase.UNCONFIRMED
                 && areRead(logs().listed(), placed)
                 && aliases.logOf(placed.group()).isEmpty()) {
             placed.phase = Phase.OWN;
         }
         return placed.phase == Phase.OWN;
+    }
+
+    /** Returns whether nothing is left to do until the log adds the part. A log is listed only once it exists. */
+    private boolean offer(Placed placed) {
+        if (placed.isWanted) {
+            logs().attach(placed.type, placed.log());
+            placed.isAttached = true;
+            return catalogs.ensureRead(placed.log(), placed.number) && logs().ensureListed(placed.log());
+        } else if (placed.isAttached) {
+            placed.isAttached = false;
+            logs().detach(placed.type, Optional.empty());
+        }
+        return true;
     }
 
     private boolean share(Placed placed, GroupId log) {
@@ -355,6 +397,7 @@ public final class TypePlacement {
             logs().attach(placed.type, log);
             placed.phase = Phase.SHARED;
             lookup.setWaiting(placed.group(), Optional.empty());
+            placed.type.onShared();
         }
         return placed.phase == Phase.SHARED;
     }

@@ -3,11 +3,13 @@ package org.uitto.internal.retirement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -74,29 +76,33 @@ record PartRetirement(
                         }));
     }
 
-    /** Drops the part from the log that has it, and waits until no node has its data on disk. */
+    /** Drops the type's parts, of which moves may have left several, from their logs, and waits until no node has its data on disk. */
     CompletionStage<?> run(Census cluster) {
         return catalogs(cluster)
                 .thenCompose(catalogs -> StageResults.all(catalogs.entrySet().stream()
-                        .filter(log -> log.getValue().parts().contains(name.value())
-                                || log.getValue().retired().contains(name.value()))
-                        .map(log -> drop(log.getKey()).thenCompose(dropped -> awaitPurge(log.getKey())))
+                        .flatMap(log -> Stream.concat(
+                                        log.getValue().parts().stream(), log.getValue().retired().stream())
+                                .filter(part -> SliceOwners.typeOf(part)
+                                        .map(SliceOwners::firstGroupOf)
+                                        .equals(Optional.of(name.value())))
+                                .map(part -> drop(log.getKey(), part)
+                                        .thenCompose(dropped -> awaitPurge(log.getKey(), part))))
                         .toList()));
     }
 
-    private CompletionStage<PartNames> drop(GroupId log) {
+    private CompletionStage<PartNames> drop(GroupId log, String part) {
         return search.operatorToken(log, timeout)
                 .thenCompose(token -> CompletionStageConverter.of(
                         system,
                         AskPattern.<Object, PartNames>ask(
                                 proxies.apply(log),
-                                replyTo -> new LogCommand.RetirePart(name.value(), token.orElse(""), replyTo),
+                                replyTo -> new LogCommand.RetirePart(part, token.orElse(""), replyTo),
                                 timeout,
                                 system.scheduler())));
     }
 
-    private CompletionStage<Void> awaitPurge(GroupId log) {
-        String id = new LogCommand.PartRetired(name.value()).erasureId();
+    private CompletionStage<Void> awaitPurge(GroupId log, String part) {
+        String id = new LogCommand.PartRetired(part).erasureId();
         return new Retry(POLL_INTERVAL, timeout)
                 .until(system, () -> purges.apply(log, id), ErasureStatus::isComplete)
                 .thenAccept(status -> {

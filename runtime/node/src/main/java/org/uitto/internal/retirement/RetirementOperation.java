@@ -148,7 +148,7 @@ public record RetirementOperation(
             return Optional.of("The node at " + node.address() + " runs the shared log " + name
                     + ", as it does with any entity type. Retire the types of the log one by one.");
         } else if (node.started().stream().map(SliceOwners::firstGroupOf).anyMatch(name::equals)
-                || runningParts(node).anyMatch(name::equals)) {
+                || runningParts(node).map(SliceOwners::firstGroupOf).anyMatch(name::equals)) {
             return Optional.of("The node at " + node.address() + " still hosts " + name
                     + ". First deploy a release without it to all nodes.");
         } else if (node.isStarting()) {

@@ -27,6 +27,7 @@ import org.uitto.entity.internal.rebuild.RebuildCommand.Rebuild;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
 import org.uitto.entity.internal.rebuild.RepairHandler;
+import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand.CountSlices;
 import org.uitto.entity.internal.routing.SplitCommand.EraseMoved;
 import org.uitto.entity.internal.routing.SplitCommand.GetLayout;
@@ -112,6 +113,7 @@ public final class EntityCommands {
         this.<RangeCommand.Check<Object>>define(
                 RangeCommand.Check.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onRange);
         defineSplits();
+        defineMoves();
         defineRebuilds();
         defineUniqueKeys();
     }
@@ -184,6 +186,23 @@ public final class EntityCommands {
                 (type, table, command) ->
                         List.of(PageQuery.of(type, table, command.endSlice(), command.after(), command.limit())),
                 (host, table, command) -> host.splits().onListSlices(table, command));
+    }
+
+    private void defineMoves() {
+        this.<MoveCommand.Measure<Object>>defineEffect(
+                MoveCommand.Measure.class, wholeGroup(), noOtherKeys(), onlyAsRead());
+        this.<MoveCommand.SendChunk<Object>>defineEffect(
+                MoveCommand.SendChunk.class, wholeGroup(), noOtherKeys(), onlyAsRead());
+        this.<MoveCommand.GetProgress<Object>>define(
+                MoveCommand.GetProgress.class,
+                wholeGroup(),
+                noOtherKeys(),
+                (host, table, command) -> host.moves().onGetProgress(table, command));
+        this.<MoveCommand.WriteChunk<Object>>define(
+                MoveCommand.WriteChunk.class,
+                wholeGroup(),
+                noOtherKeys(),
+                (host, table, command) -> host.moves().onWriteChunk(table, command));
     }
 
     private void defineRebuilds() {

@@ -2,6 +2,7 @@ package org.uitto.entity.internal.host;
 
 import com.esotericsoftware.kryo.io.Input;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.EntityCommand;
@@ -18,6 +19,7 @@ import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.internal.idempotency.KeyTask;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Route;
+import org.uitto.replicated.internal.machine.Slices;
 import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
@@ -123,9 +125,12 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
                 firstGroup,
                 entities.groups() == 0 && configuredGroups > 1
                         ? Optional.empty()
-                        : Optional.of(entities.rangeOrAll().slices()),
+                        : Optional.of(
+                                entities.isOutOfService()
+                                        ? Slices.NONE
+                                        : entities.rangeOrAll().slices()),
                 entities.splitState().handover() != null,
-                () -> entities.layout().ranges().stream()
+                () -> Stream.concat(entities.layout().vacated().stream(), entities.layout().ranges().stream())
                         .map(range -> new Route(range.groupOf(key), range.slices()))
                         .toList());
     }

@@ -13,6 +13,7 @@ import org.uitto.entity.EntityEvent.TimersSet;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.rebuild.RebuiltState;
+import org.uitto.entity.internal.split.MoveHandler;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntityRecord;
@@ -128,6 +129,11 @@ final class EntityEventHandler<Command> {
     private EntityTable apply(EntityTable entities, EntityEvent event, boolean isLogged) {
         if (event instanceof Divided divided) {
             return entities.withRange(new SliceRange(0, divided.groups()));
+        } else if (event instanceof EntityEvent.ChunkCopied copied) {
+            return MoveHandler.apply(
+                    entities,
+                    copied,
+                    page -> page.addTo(entities, codec, versions.forWholeState(), failures::recovered));
         } else if (SplitHandler.isSplitEvent(event)) {
             return SplitHandler.apply(key, entities, event);
         } else if (event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased) {

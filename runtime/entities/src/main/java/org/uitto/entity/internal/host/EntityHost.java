@@ -12,8 +12,10 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.entity.internal.storage.CopyState;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -75,7 +77,7 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
                 new EntityEnvelopes(key, key.group(), setup.groups()),
                 hostedClasses.get(0),
                 !views.isEmpty(),
-                range == null || range.number() < range.groups()
+                range == null || range.number() < range.groups() || setup.isCopied()
                         ? null
                         : () -> setup.handovers().initialStateOf(range.number()));
     }
@@ -95,7 +97,8 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
 
     @Override
     protected EntityTable emptyState() {
-        return EntityTable.none(KryoCodec.get(system), setup.range());
+        EntityTable empty = EntityTable.none(KryoCodec.get(system), setup.range());
+        return setup.isCopied() ? empty.withSplitState(SplitState.NONE.withCopy(CopyState.START)) : empty;
     }
 
     @Override

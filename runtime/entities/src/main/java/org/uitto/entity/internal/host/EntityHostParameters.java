@@ -20,6 +20,7 @@ import org.uitto.entity.internal.storage.SliceRange;
  * @param handovers shared by this node's groups of the type
  * @param usage receives its size and load; null unless automatic splitting is on
  * @param history its retained events; null in a test kit
+ * @param isCopied whether a move creates it, and copies the entities through its log
  */
 public record EntityHostParameters(
         @Nullable SliceRange range,
@@ -29,10 +30,11 @@ public record EntityHostParameters(
         Handovers handovers,
         SplitHandler.NodeState splits,
         @Nullable GroupUsage usage,
-        @Nullable EntityHistory history) {
+        @Nullable EntityHistory history,
+        boolean isCopied) {
     /** Creates the parameters of a group that is never split. */
     public EntityHostParameters(@Nullable SliceRange range, int groups, Consumer<GroupLayout> onLayout) {
-        this(range, groups, onLayout, isLeader -> {}, new Handovers(), SplitHandler.NodeState.NONE, null, null);
+        this(range, groups, onLayout, isLeader -> {}, new Handovers(), SplitHandler.NodeState.NONE, null, null, false);
     }
 
     /** Returns the parameters for all entities of a type in one group. */

@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.host;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +21,8 @@ import org.uitto.entity.StartEntity;
 import org.uitto.entity.internal.rebuild.EntityRecovery;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
+import org.uitto.entity.internal.routing.MoveCommand;
+import org.uitto.entity.internal.split.MoveHandler;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -41,6 +44,7 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
@@ -71,6 +75,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     private final EntityTimers<Command> timers;
     private final EntityImporter<Command> importer;
     private final SplitHandler splits;
+    private final MoveHandler moves;
     private final ActiveEntityCache<Command> active;
     private final EntityStore store;
     private final UniqueKeys unique;
@@ -87,6 +92,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     /** The split state that was last passed to the handovers. */
     private @Nullable SplitState passedOn;
+
+    /** Whether the last committed state was {@linkplain EntityTable#isFilling filling}. */
+    private boolean wasFilling;
 
     /** The events of the present commit that have been applied. */
     private long eventCount;
@@ -124,7 +132,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 context, key, events, groupCount, store.versions().differences());
         this.timers = new EntityTimers<>(key, invoker::startForTimer, events::speculate, context.clock());
         this.importer = new EntityImporter<>(key, invoker, effects, events);
-        this.splits = new SplitHandler(key, effects, setup.splits(), context::hasThirdVersion);
+        this.splits = new SplitHandler(key, effects, setup.splits(), context.protocolVersion());
+        this.moves = new MoveHandler(
+                key, context, setup.history() == null ? null : setup.history().node(), events::speculate);
         this.rebuilds = setup.history() == null
                 ? null
                 : new RebuildHandler<>(
@@ -150,9 +160,10 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     @Override
     public Decision<EntityEvent, EntityTable> handle(EntityTable entities, EntityCommand<Command> command) {
+        moves.requireInService(entities, command);
         splits.requireNotFenced(command, EntityEnvelopes.addresseeOf(command));
         Decision<EntityEvent, EntityTable> own = EntityCommands.handle(this, entities, command);
-        if (own.events().isEmpty() || command instanceof UniqueCommand) {
+        if (own.events().isEmpty() || command instanceof UniqueCommand || command instanceof MoveCommand) {
             return own;
         } else if (!context.hasThirdVersion() && definition.thirdVersionReason.isPresent()) {
             throw new IllegalStateException("Entity type " + key.name() + " needs protocol version 3, because "
@@ -187,6 +198,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     @Override
     public Decision<EntityEvent, EntityTable> read(EntityTable entities, EntityCommand<Command> command) {
+        moves.requireInService(entities, command);
         splits.requireNotFenced(command, EntityEnvelopes.addresseeOf(command));
         ExtendedViewRequest<Command> request = ExtendedViewRequest.of(command);
         if (request != null) {
@@ -196,6 +208,10 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     entities, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), new DeferredReply(result))));
         } else if (command instanceof UniqueCommand.Inspect<Command> query) {
             return unique.requests().onInspect(entities, query);
+        } else if (command instanceof MoveCommand.Measure<Command> query) {
+            return moves.onMeasure(entities, query);
+        } else if (command instanceof MoveCommand.SendChunk<Command> query) {
+            return moves.onSendChunk(entities, query);
         }
         return command instanceof ShardingEnvelope<Command> envelope
                 ? invoker.startPassive(entities, counted(envelope))
@@ -229,6 +245,10 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         splits.readableUpTo(entities, EntityTypeKey.SLICES); // Rejects it once the type has moved.
         return Objects.requireNonNull(recentChanges, "Only a leader checks queries")
                 .handle(entities, command);
+    }
+
+    MoveHandler moves() {
+        return moves;
     }
 
     SplitHandler splits() {
@@ -320,6 +340,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     @Override
     public @Nullable EntityCommand<Command> prerequisite(EntityTable entities, EntityCommand<Command> command) {
+        if (entities.isOutOfService()) {
+            return null;
+        }
         String id = activatedBy(command);
         EntityCommand<Command> wait = unique.prerequisite(
                 entities,
@@ -441,14 +464,22 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     new Activations<>(gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
             onLeadership(new ActivationHandler<>(activations, definition, context, invoker, events, timers));
             recentChanges = new RecentChanges(key, views, gained.term(), context.clock());
-            unique.onCommitted(entities);
-            activations.resume(entities);
+            wasFilling = entities.isFilling();
+            if (!wasFilling) {
+                unique.onCommitted(entities);
+                activations.resume(entities);
+            }
         } else if (signal instanceof ReplicaSignal.LeadershipLost) {
             onStopped(entities);
             mailboxes = null;
             recentChanges = null;
             onLeadership(null);
+        } else if (entities.isFilling()) {
+            wasFilling = true;
         } else {
+            if (wasFilling) {
+                onFilled(entities);
+            }
             if (signal instanceof ReplicaSignal.Applied) {
                 passOn(entities);
             }
@@ -457,6 +488,15 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             if (leader != null) {
                 leader.activations.onCommitted(entities);
             }
+        }
+    }
+
+    /** Starts the work of a leader that had to wait for the last page of a move. */
+    private void onFilled(EntityTable entities) {
+        wasFilling = false;
+        if (leader != null) {
+            unique.onLeadership(mailboxes);
+            leader.activations.resume(entities);
         }
     }
 
@@ -493,6 +533,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     @Override
     public TimerSchedule<EntityCommand<Command>> timers(EntityTable entities) {
+        if (entities.isFilling()) {
+            return new TimerSchedule<>(Timers.none(), Collections::emptyIterator);
+        }
         return new TimerSchedule<>(
                 timers.addNext(groupCount.timers(entities), entities), () -> timers.corrections(entities));
     }
@@ -505,6 +548,6 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
 
     @Override
     public Constraints constraints(EntityTable entities) {
-        return unique.requests().status(entities);
+        return entities.isOutOfService() ? Constraints.NONE : unique.requests().status(entities);
     }
 }

@@ -60,6 +60,10 @@ public final class EntityHistory {
         }
     }
 
+    public EntityNode node() {
+        return node;
+    }
+
     /** Returns the threads for application code that processes pages. */
     Executor executor() {
         return node.system().dispatchers().lookup(DispatcherSelector.blocking());

@@ -18,6 +18,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.Split;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.hosting.HostedType;
 import org.uitto.internal.hosting.SharedLogSearch;
@@ -112,6 +113,30 @@ public class EntityNode {
     public CompletionStage<List<String>> sharedLogs(Duration timeout) {
         return SharedLogSearch.run(
                 operations().contacts(), contact -> operations().groups(contact, timeout));
+    }
+
+    /** Returns the Raft group that is known to have the data of {@code group}: its shared log, or else itself. */
+    public final String raftGroupOf(String group) {
+        return logOf(group).orElse(group);
+    }
+
+    /** Notes which groups of a type its moves have placed in shared logs. */
+    public final void learnParts(EntityTypeKey<?> key, GroupLayout layout) {
+        for (Split split : layout.splits()) {
+            split.log()
+                    .filter(log -> split.isEffective())
+                    .ifPresent(log -> raft.get().proxies().aliases().add(GroupLayout.nameOf(key, split.number()), log));
+        }
+    }
+
+    /** Makes a shared log add a part that its leader runs, and returns whether it has the part. */
+    public CompletionStage<Boolean> addPart(String log, String part) {
+        return raft.get().placement().addPart(log, part);
+    }
+
+    /** See {@code TypePlacement.hostPart}. */
+    public void hostPart(HostedType part, boolean isWanted) {
+        raft.get().placement().hostPart(part, isWanted);
     }
 
     /** Runs an entity type on this node. */

@@ -69,6 +69,7 @@ public final class EntityTypeRouter {
 
     private volatile @Nullable Gate gate;
     private boolean isChecking;
+    private CompletableFuture<GroupLayout> endOfCopy = completedFuture(GroupLayout.of(0));
     private @Nullable ActorRef<Object> extractingHost;
 
     /**
@@ -153,6 +154,7 @@ public final class EntityTypeRouter {
     }
 
     private synchronized GroupLayout open(GroupLayout first) {
+        node.learnParts(key, first);
         layout = first; // First, because a token must cover every group that a command has gone to.
         router.open(proxies(first), this::sliceOf);
         adopt(first);
@@ -163,6 +165,7 @@ public final class EntityTypeRouter {
         GroupLayout previous = Objects.requireNonNull(layout);
         previous.undoneIn(next)
                 .forEach(split -> CommandRouter.onUndone(node.ref(GroupLayout.nameOf(key, split.number()))));
+        node.learnParts(key, next);
         layout = next;
         router.reroute(proxies(next));
         next.pending()
@@ -221,6 +224,28 @@ public final class EntityTypeRouter {
         Request<GroupLayout> request = new Request<>(timeout, (confirmed, remaining) -> completedFuture(confirmed));
         request.attemptWith(refresh());
         return request.result;
+    }
+
+    /** Completes with the first layout in which no move is copying. All requests that wait share one poll. */
+    private synchronized CompletionStage<GroupLayout> endOfCopy() {
+        if (endOfCopy.isDone()) {
+            endOfCopy = new CompletableFuture<>();
+            pollCopy(endOfCopy);
+        }
+        return endOfCopy;
+    }
+
+    private void pollCopy(CompletableFuture<GroupLayout> end) {
+        node.schedule(
+                RETRY_DELAY,
+                () -> refresh().whenComplete((current, failure) -> {
+                    if (failure == null
+                            && current.pending().filter(Split::isCopying).isEmpty()) {
+                        end.complete(current);
+                    } else {
+                        pollCopy(end);
+                    }
+                }));
     }
 
     /** A confirmed layout can be earlier than one that was known before the query only after a restore. */
@@ -376,6 +401,20 @@ public final class EntityTypeRouter {
         return running.result;
     }
 
+    /** Like {@link #ask}, for the group that has all entities. As long as that is the first one, this needs no layout. */
+    public <T> CompletionStage<T> askOnlyGroup(
+            Duration timeout, BiFunction<String, Duration, CompletionStage<T>> request) {
+        long startNanos = node.nanoTime();
+        GroupLayout known = layout;
+        return request.apply(GroupLayout.nameOf(key, known == null ? 0 : known.ownerOf(0)), timeout)
+                .exceptionallyCompose(failure -> isMoved(failure)
+                        ? ask(
+                                timeout.minusNanos(node.nanoTime() - startNanos),
+                                (current, remaining) ->
+                                        request.apply(GroupLayout.nameOf(key, current.ownerOf(0)), remaining))
+                        : CompletableFuture.failedFuture(StageFailures.causeOf(failure)));
+    }
+
     private synchronized boolean hasFirstQuery() {
         return firstQuery != null;
     }
@@ -383,6 +422,7 @@ public final class EntityTypeRouter {
     private final class Request<T> {
         final CompletableFuture<T> result = new CompletableFuture<>();
         private final long startNanos = node.nanoTime();
+        private volatile boolean isPaused;
         private final Duration timeout;
         private final BiFunction<GroupLayout, Duration, CompletionStage<T>> request;
 
@@ -401,8 +441,13 @@ public final class EntityTypeRouter {
             node.schedule(
                     remaining(),
                     () -> inTime.completeExceptionally(
-                            new TimeoutException("Timed out after " + Durations.format(timeout)
-                                    + " while determining the number of groups of entity type " + key.name())));
+                            isPaused
+                                    ? new ReplicationException.NotLeader(
+                                            "The request had no effect, because entity type " + key.name()
+                                                    + " is being moved, which was not complete after "
+                                                    + Durations.format(timeout))
+                                    : new TimeoutException("Timed out after " + Durations.format(timeout)
+                                            + " while determining the number of groups of entity type " + key.name())));
             var unused = inTime.whenComplete((known, failure) -> {
                 if (failure == null) {
                     attempt(known);
@@ -419,11 +464,19 @@ public final class EntityTypeRouter {
                         if (failure == null) {
                             result.complete(reply);
                         } else if (isMoved(failure)) {
-                            attemptWith(refresh().thenApply(next -> requireOther(known, next, failure)));
+                            attemptWith(afterCopy().thenApply(next -> requireOther(known, next, failure)));
                         } else {
                             result.completeExceptionally(StageFailures.causeOf(failure));
                         }
                     });
+        }
+
+        /** Returns the current layout, once no move is copying the entities. */
+        private CompletionStage<GroupLayout> afterCopy() {
+            return refresh().thenCompose(current -> {
+                isPaused = current.pending().filter(Split::isCopying).isPresent();
+                return isPaused ? endOfCopy() : completedFuture(current);
+            });
         }
 
         /** The layout records a split before its cut, so a refusal with the current layout is final. */

@@ -48,11 +48,29 @@ public final class SharedLogSettings {
         return log;
     }
 
+    /**
+     * Returns the group of the log with this name.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     */
+    public static String groupOf(String name) {
+        if (!isName(name)) {
+            throw new IllegalArgumentException(
+                    "\"" + name
+                            + "\" is not the name of a shared log. Use a name such as main, of 1 to 80 letters, digits, '.', '-' or '_'.");
+        }
+        return HostedType.groupOfLog(name);
+    }
+
+    private static boolean isName(String name) {
+        return NAME.matcher(name).matches() && !AMBIGUOUS.contains(name.toLowerCase(Locale.ROOT));
+    }
+
     private static Optional<String> parse(String setting, ConfigValue value) {
         String name = String.valueOf(value.unwrapped());
         if (name.equals(NONE)) {
             return Optional.empty();
-        } else if (!NAME.matcher(name).matches() || AMBIGUOUS.contains(name.toLowerCase(Locale.ROOT))) {
+        } else if (!isName(name)) {
             throw invalid(
                     setting,
                     value,

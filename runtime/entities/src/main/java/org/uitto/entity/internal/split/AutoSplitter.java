@@ -74,7 +74,7 @@ public final class AutoSplitter {
             GroupUsage usage = group.usage();
             SliceRange range = usage.range();
             int[] commands = usage.takeCommands();
-            if (!led.contains(number)) {
+            if (!led.contains(number) || range.isEmpty()) {
                 group.policy().reset();
             } else if (!isSplitting) {
                 group.policy()

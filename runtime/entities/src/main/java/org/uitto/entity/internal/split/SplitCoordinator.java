@@ -48,6 +48,11 @@ public final class SplitCoordinator {
     private @Nullable Split current;
 
     private SplitChecks.ReplicationTarget replicated = new SplitChecks.ReplicationTarget();
+    private SplitChecks.ReplicationTarget copied = new SplitChecks.ReplicationTarget();
+
+    /** Why the last step in this phase has failed. */
+    private String lastFailure = "";
+
     private long sinceNanos;
     private long warnedAtNanos;
     private String problem = "";
@@ -89,13 +94,17 @@ public final class SplitCoordinator {
         } else if (!split.equals(current)) {
             current = split;
             replicated = new SplitChecks.ReplicationTarget();
+            copied = new SplitChecks.ReplicationTarget();
+            lastFailure = "";
             sinceNanos = node.nanoTime();
             warnedAtNanos = sinceNanos;
             problem = "";
         }
         var unused = completedFuture(Duration.ofNanos(node.nanoTime() - sinceNanos))
                 .thenCompose(elapsed -> nextPhase(split, elapsed))
-                .thenCompose(next -> next.map(phase -> record(split.in(phase))).orElse(completedFuture(false)))
+                .thenCompose(next -> next.map(
+                                phase -> record(phase == Phase.CANCELLED ? cancelled(split) : split.in(phase)))
+                        .orElse(completedFuture(false)))
                 .whenComplete((hasAdvanced, failure) -> onStepEnded(split, failure));
     }
 
@@ -108,26 +117,74 @@ public final class SplitCoordinator {
                 hasCut(parent, split)
                         .thenCompose(isCut -> isCut
                                 ? completedFuture(Optional.of(Phase.CUTTING))
-                                : checkBootstrap(parent, group, elapsed));
-            case CUTTING -> then(cut(parent, split), Phase.CUT);
+                                : checkBootstrap(split, parent, group, elapsed));
+            case CUTTING -> then(cutAndCopy(parent, split), Phase.CUT);
             // The cut is repeated, because a recovery of the parent may have lost it.
-            case CUT -> cut(parent, split).thenCompose(isCut -> checkSnapshots(parent, group));
+            case CUT ->
+                split.isMove()
+                        ? checkCopy(parent, split)
+                        : cut(parent, split).thenCompose(isCut -> checkSnapshots(parent, group));
             case RELEASING ->
-                then(release(parent, split).thenCompose(isReleased -> isFinished(parent, group, elapsed)), Phase.DONE);
+                then(
+                        release(parent, split)
+                                .thenCompose(isReleased ->
+                                        isFinished(node.raftGroupOf(parent), node.raftGroupOf(group), elapsed)),
+                        Phase.DONE);
             case DONE, CANCELLED -> completedFuture(Optional.empty());
         };
     }
 
-    private CompletionStage<Optional<Phase>> checkBootstrap(String parent, String group, Duration elapsed) {
+    private CompletionStage<Optional<Phase>> checkBootstrap(
+            Split split, String parent, String group, Duration elapsed) {
         if (elapsed.compareTo(BOOTSTRAP_TIMEOUT) > 0) {
             return completedFuture(Optional.of(Phase.CANCELLED));
         }
-        CompletionStage<Boolean> isReady = node.checks().isReadyForCut(parent, group);
+        CompletionStage<Boolean> isReady = split.isMove()
+                ? new MoveSteps(node, key, split).prepare()
+                : node.checks().isReadyForCut(parent, group);
         return then(
                 isReady.thenCombine(
-                        node.checks().votersBehind(key.group(), replicated),
+                        node.checks().votersBehind(node.raftGroupOf(key.group()), replicated),
                         (ready, voters) -> ready && voters.isEmpty()),
                 Phase.CUTTING);
+    }
+
+    private synchronized Split cancelled(Split split) {
+        return split.cancelled(split.log().orElse(GroupLayout.nameOf(key, split.number())) + " was not ready within "
+                + Durations.format(BOOTSTRAP_TIMEOUT) + (lastFailure.isEmpty() ? "" : ": " + lastFailure)
+                + ". Check that all its initial members are up and host the entity type");
+    }
+
+    private CompletionStage<Boolean> cutAndCopy(String parent, Split split) {
+        return cut(parent, split)
+                .thenCompose(isCut -> isCut && split.isMove()
+                        ? new MoveSteps(node, key, split).copy(() -> isCurrent(split))
+                        : completedFuture(isCut));
+    }
+
+    private synchronized boolean isCurrent(Split split) {
+        return isLeader && split.equals(current);
+    }
+
+    /** Fails with the reason until the copy and the cut survive a recovery from any single voter. */
+    private CompletionStage<Optional<Phase>> checkCopy(String parent, Split split) {
+        return then(
+                cutAndCopy(parent, split)
+                        .thenCompose(isComplete -> !isComplete
+                                ? completedFuture(false)
+                                : new MoveSteps(node, key, split)
+                                        .votersBehind(copied)
+                                        .thenCombine(
+                                                node.checks().votersBehind(node.raftGroupOf(parent), replicated),
+                                                (ofCopy, ofCut) -> {
+                                                    if (!ofCopy.isEmpty() || !ofCut.isEmpty()) {
+                                                        throw new IllegalStateException(
+                                                                "The voters " + (ofCopy.isEmpty() ? ofCut : ofCopy)
+                                                                        + " have not stored the move yet");
+                                                    }
+                                                    return true;
+                                                })),
+                Phase.RELEASING);
     }
 
     /** Fails with the reason while the handover is still needed. */
@@ -163,7 +220,12 @@ public final class SplitCoordinator {
     }
 
     private CompletionStage<Boolean> release(String parent, Split split) {
-        return node.ask(parent, replyTo -> new SplitCommand.ReleaseSlices<>(split.number(), replyTo), REQUEST_TIMEOUT);
+        // A recovery of the new group may have lost pages of a move.
+        CompletionStage<Boolean> isCopied = split.isMove() ? cutAndCopy(parent, split) : completedFuture(true);
+        return isCopied.thenCompose(isComplete -> isComplete
+                ? node.<Boolean>ask(
+                        parent, replyTo -> new SplitCommand.ReleaseSlices<>(split.number(), replyTo), REQUEST_TIMEOUT)
+                : failedFuture(new IllegalStateException("Its copy is incomplete")));
     }
 
     /** A parent has the cut of a planned split only if a recovery of the first group has lost the later phases. */
@@ -197,7 +259,12 @@ public final class SplitCoordinator {
     private void log(Split split) {
         String parent = GroupLayout.nameOf(key, split.parent());
         String group = GroupLayout.nameOf(key, split.number());
-        if (split.phase() == Phase.CANCELLED) {
+        if (split.move() != null && split.phase() == Phase.CANCELLED) {
+            LOG.warn(
+                    "The move of entity type {} was cancelled, and nothing has moved: {}.",
+                    key.name(),
+                    split.move().refusal());
+        } else if (split.phase() == Phase.CANCELLED) {
             LOG.warn(
                     "The split of {} was cancelled, because {} did not bootstrap on its voters within {}. Nothing has"
                             + " moved. Check that these nodes and the voters of the first group are up and host entity type {}, then split again.",
@@ -220,10 +287,14 @@ public final class SplitCoordinator {
             node.schedule(Duration.ZERO, this::step);
             return;
         }
+        lastFailure = failure == null
+                ? ""
+                : String.valueOf(StageFailures.causeOf(failure).getMessage());
         long nowNanos = node.nanoTime();
         if (nowNanos - warnedAtNanos >= WARNING_INTERVAL.toNanos()) {
             warnedAtNanos = nowNanos;
-            problem = "The split that creates " + GroupLayout.nameOf(key, split.number()) + " has been in phase "
+            problem = (split.isMove() ? "The move" : "The split") + " that creates "
+                    + GroupLayout.nameOf(key, split.number()) + " has been in phase "
                     + split.phase() + " for "
                     + Duration.ofNanos(nowNanos - sinceNanos).toSeconds() + " s: "
                     + (failure == null

@@ -1,7 +1,7 @@
 package org.uitto.entity.internal.split;
 
 import java.util.BitSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
@@ -15,6 +15,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.storage.SplitState;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
@@ -35,17 +36,17 @@ public final class SplitHandler {
     private final NodeState node;
     private final EntityTypeKey<?> key;
     private final EffectFactory<EntityEvent, EntityTable> effects;
-    private final BooleanSupplier hasThirdVersion;
+    private final IntSupplier protocolVersion;
 
     public SplitHandler(
             EntityTypeKey<?> key,
             EffectFactory<EntityEvent, EntityTable> effects,
             NodeState node,
-            BooleanSupplier hasThirdVersion) {
+            IntSupplier protocolVersion) {
         this.node = node;
         this.key = key;
         this.effects = effects;
-        this.hasThirdVersion = hasThirdVersion;
+        this.protocolVersion = protocolVersion;
     }
 
     /** Refuses a command for an entity that this group has only because a recovery has lost the cut. */
@@ -127,17 +128,18 @@ public final class SplitHandler {
     }
 
     public Effect<EntityEvent, EntityTable> onUpdate(EntityTable entities, SplitCommand.UpdateSplit<?> update) {
-        requireThirdVersion(entities);
+        requireVersionFor(update.split(), entities);
         return entities.rangeOrAll().number() == 0 && entities.layout().accepts(update.split())
                 ? effects.persist(new SplitUpdated(update.split())).thenReply(update.replyTo(), EntityTable::layout)
                 : effects.reply(update.replyTo(), entities.layout());
     }
 
     public Effect<EntityEvent, EntityTable> onMove(EntityTable entities, SplitCommand.MoveSlices<?> move) {
-        requireThirdVersion(entities);
+        requireVersionFor(move.split(), entities);
         Split split = move.split();
         SliceRange range = entities.rangeOrAll();
-        boolean isParent = range.number() == split.parent() && range.firstSlice() < split.firstSlice();
+        boolean isParent =
+                range.number() == split.parent() && (split.isMove() || range.firstSlice() < split.firstSlice());
         if (isParent
                 && range.endSlice() == split.endSlice()
                 && entities.splitState().handover() == null) {
@@ -157,6 +159,11 @@ public final class SplitHandler {
                     + " Restore all groups of the entity type from one backup.");
         }
         EntityTable handover = entities.splitState().handover();
+        if (handover != null && entities.rangeOrAll().isEmpty()) {
+            throw new IllegalStateException("Entity \"" + id + "\" was not erased from group "
+                    + entities.rangeOrAll().groupOf(key)
+                    + ", because its type is being moved. Erase it again after the move.");
+        }
         boolean isHeld = handover != null
                 && (handover.find(slice, id) != null
                         || !handover.mailboxOf(id).isEmpty()
@@ -165,10 +172,12 @@ public final class SplitHandler {
                 .thenReply(erase.replyTo(), after -> true);
     }
 
-    private void requireThirdVersion(EntityTable entities) {
-        if (!hasThirdVersion.getAsBoolean()) {
-            throw new IllegalStateException("A split needs protocol version 3 in group "
-                    + entities.rangeOrAll().groupOf(key) + ". Update all nodes, then run \"uitto upgrade\".");
+    private void requireVersionFor(Split split, EntityTable entities) {
+        int version = split.isMove() ? ProtocolVersion.SEVENTH : ProtocolVersion.THIRD;
+        if (protocolVersion.getAsInt() < version) {
+            throw new IllegalStateException(
+                    (split.isMove() ? "A move" : "A split") + " needs protocol version " + version + " in group "
+                            + entities.rangeOrAll().groupOf(key) + ". Update all nodes, then run \"uitto upgrade\".");
         }
     }
 
@@ -177,17 +186,17 @@ public final class SplitHandler {
         SplitState state = entities.splitState();
         if (event instanceof SplitUpdated updated) {
             return entities.withSplitState(
-                    new SplitState(entities.layout().with(updated.split()).splits(), state.handover()));
+                    state.withSplits(entities.layout().with(updated.split()).splits()));
         } else if (event instanceof SlicesMoved cut) {
             SliceRange range = entities.rangeOrAll();
             SliceRange moved = new SliceRange(cut.group(), range.groups(), cut.firstSlice(), cut.endSlice());
-            EntityTable divided =
-                    entities.withRows(MessageTable.handOver(entities.rows(), range.slices(), moved.slices()));
+            EntityTable divided = moved.isWhole()
+                    ? entities
+                    : entities.withRows(MessageTable.handOver(entities.rows(), range.slices(), moved.slices()));
             EntityTable handover = divided.only(key, moved);
-            return divided.only(key, range.endingAt(cut.firstSlice()))
-                    .withSplitState(new SplitState(state.splits(), handover));
+            return divided.only(key, range.endingAt(cut.firstSlice())).withSplitState(state.withHandover(handover));
         }
-        return entities.withSplitState(new SplitState(state.splits(), null));
+        return entities.withSplitState(state.withHandover(null));
     }
 
     public static boolean isSplitEvent(EntityEvent event) {

@@ -75,18 +75,21 @@ public final class SplitRequest {
 
     private void onStepEnded(@Nullable Throwable failure) {
         Throwable cause = failure == null ? null : StageFailures.causeOf(failure);
-        boolean isTemporary = cause instanceof TimeoutException
-                || (cause instanceof ReplicationException && !(cause instanceof ReplicationException.Rejected));
-        if (cause == null || isTemporary) {
+        if (cause == null || isTemporary(cause)) {
             node.schedule(POLL_INTERVAL, this::step);
         } else {
             result.completeExceptionally(cause);
         }
     }
 
+    static boolean isTemporary(Throwable cause) {
+        return cause instanceof TimeoutException
+                || (cause instanceof ReplicationException && !(cause instanceof ReplicationException.Rejected));
+    }
+
     private CompletionStage<?> advance(GroupLayout layout) {
-        Optional<String> log = node.logOf(key.group());
-        if (log.isPresent()) {
+        Optional<String> log = node.logOf(GroupLayout.nameOf(key, layout.ownerOf(0)));
+        if (log.isPresent() && layout.pendingMove().isEmpty()) {
             throw new IllegalStateException(refusalOfShared(key.name(), log.get()));
         }
         Optional<Split> pending = layout.pending();
@@ -115,7 +118,7 @@ public final class SplitRequest {
         precondition.accept(layout);
         progress = "nothing has moved, because " + parent + " has no leader or its members are changing";
         return node.checks()
-                .membersForSplit(key.group(), parent)
+                .membersForSplit(node.raftGroupOf(key.group()), parent)
                 .thenCompose(
                         members -> members.isEmpty() ? completedFuture(layout) : propose(layout, owner, members.get()));
     }

@@ -81,8 +81,9 @@ public final class ChangeWriter {
     /** Writes tables that have some of the slices, and leaves the others unchanged. */
     Write writeParts(List<EntityTable> tables) {
         if (tables.stream()
-                .anyMatch(table ->
-                        extent != null && !extent.contains(table.rangeOrAll().firstSlice()))) {
+                .anyMatch(table -> extent != null
+                        && !table.rangeOrAll().isEmpty()
+                        && !extent.contains(table.rangeOrAll().firstSlice()))) {
             throw new StoreException(StoreException.Kind.CLOSED, "The group has released these slices", null);
         }
         number++;

@@ -69,9 +69,7 @@ public final class CheckpointedEntities implements KryoSerializable, StateStore.
             entities.failedCounts.write(output);
             output.writeVarInt(entities.schemas.size(), true);
             for (ClassShapes schemas : entities.schemas) {
-                byte[] bytes = schemas.toBytes();
-                output.writeVarInt(bytes.length, true);
-                output.writeBytes(bytes);
+                MovePage.write(output, schemas.toBytes());
             }
         }
 
@@ -82,8 +80,7 @@ public final class CheckpointedEntities implements KryoSerializable, StateStore.
             SliceCounts failedCounts = SliceCounts.read(input);
             List<ClassShapes> schemas = new ArrayList<>();
             for (int left = input.readVarInt(true); left > 0; left--) {
-                byte[] bytes = input.readBytes(input.readVarInt(true));
-                schemas.add(bytes.length == 0 ? ClassShapes.NONE : ClassShapes.ofBytes(bytes, 0, bytes.length));
+                schemas.add(MovePage.schemasOf(MovePage.readBytes(input)));
             }
             return new CheckpointedEntities(resident, counts, failedCounts, schemas);
         }

@@ -30,7 +30,7 @@ import org.uitto.store.internal.rows.Rows;
  * import offsets} come last.
  *
  * <p>The state of a group that is involved in a split starts with {@link #SPLIT_MARKER} and its {@linkplain #writeSplit
- * own header}. If entities have {@linkplain #writeMailboxes mailboxes}, these precede that. {@link Rows} come first of all, after their marker.
+ * own header}. If entities have {@linkplain #writeMailboxes mailboxes}, these precede that. {@link Rows} precede those, after their marker, and the {@link CopyState} of a move comes first of all.
  */
 public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
     // The Kryo ids that are also read without Kryo.
@@ -47,6 +47,7 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
 
     private static final int MAILBOXES_MARKER = EntityTypeKey.SLICES + 4;
     private static final int ROWS_MARKER = EntityTypeKey.SLICES + 5;
+    private static final int COPY_MARKER = EntityTypeKey.SLICES + 7;
 
     private final KryoLimits limits;
     private final SplitSerializer splits;
@@ -58,6 +59,11 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
 
     @Override
     public void write(Kryo kryo, Output output, EntityTable entities) {
+        CopyState copy = entities.splitState().copy();
+        if (copy != null) {
+            output.writeVarInt(COPY_MARKER, true);
+            copy.write(output);
+        }
         if (!entities.rows().isEmpty()) {
             output.writeVarInt(ROWS_MARKER, true);
             entities.rows().write(output);
@@ -192,7 +198,11 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
 
     private EntityTable readGroup(Kryo kryo, Input input, boolean isHandover) {
         int first = input.readVarInt(true);
-        if (first == ROWS_MARKER) {
+        if (first == COPY_MARKER) {
+            CopyState copy = CopyState.read(input);
+            EntityTable entities = readGroup(kryo, input, isHandover);
+            return entities.withSplitState(entities.splitState().withCopy(copy));
+        } else if (first == ROWS_MARKER) {
             Rows rows = Rows.read(input);
             return readGroup(kryo, input, isHandover).withRows(rows);
         } else if (first != MAILBOXES_MARKER) {
@@ -228,7 +238,7 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
         if (range.number() < 0
                 || range.groups() < 1
                 || range.firstSlice() < 0
-                || range.firstSlice() >= range.endSlice()
+                || (range.firstSlice() >= range.endSlice() && range.endSlice() + range.firstSlice() != 0)
                 || range.endSlice() > EntityTypeKey.SLICES) {
             throw new KryoException("Cannot deserialize the stored entities: invalid range of " + range + ".");
         }
@@ -242,7 +252,7 @@ public final class EntitiesSerializer extends ImmutableSerializer<EntityTable> {
             throw corruptHandover();
         }
         return entities.withSplitState(
-                new SplitState(List.copyOf(all), hasHandover ? readGroup(kryo, input, true) : null));
+                new SplitState(List.copyOf(all), hasHandover ? readGroup(kryo, input, true) : null, null));
     }
 
     private EntityTable readRecords(Kryo kryo, Input input, @Nullable SliceRange range) {

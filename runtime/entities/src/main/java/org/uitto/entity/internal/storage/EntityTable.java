@@ -22,6 +22,7 @@ import org.uitto.replicated.internal.idempotency.KeyRows;
 import org.uitto.replicated.internal.machine.StoredValues;
 import org.uitto.store.internal.rows.Rows;
 import org.uitto.store.internal.rows.StoredRows;
+import scala.Tuple2;
 import scala.collection.immutable.TreeMap;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -122,6 +123,24 @@ public final class EntityTable extends Entities implements StoredValues {
 
     public EntityTable withSplitState(SplitState next) {
         return new EntityTable(records, mailboxes, rows, codec, range, next, lastChange);
+    }
+
+    /** Returns whether this is the new group of a move, and still lacks some of the data. It serves nothing until then. */
+    public boolean isFilling() {
+        return splitState.copy() != null && !splitState.copy().isComplete();
+    }
+
+    /** Returns whether a move has taken the entities from this group, or has yet to complete them. */
+    public boolean isOutOfService() {
+        return isFilling() || rangeOrAll().isEmpty();
+    }
+
+    /** Returns a copy with an entity that this group has never had, and therefore need not load. */
+    EntityTable withCopied(int slice, String id, @Nullable EntityRecord record, @Nullable ImportOffset offset) {
+        if (isOnDisk()) {
+            return with(disk().with(slice, id, null, new StoredEntity(record, offset, 0)), changeOf(id, record));
+        }
+        return (record == null ? this : with(slice, id, null, record)).withImport(slice, id, offset);
     }
 
     /** Returns the layout of the type. Complete only in its first group. */
@@ -237,7 +256,7 @@ public final class EntityTable extends Entities implements StoredValues {
     EntityTable mapParts(UnaryOperator<EntityTable> convert) {
         EntityTable handover = splitState.handover();
         return convert.apply(
-                handover == null ? this : withSplitState(new SplitState(splitState.splits(), convert.apply(handover))));
+                handover == null ? this : withSplitState(splitState.withHandover(convert.apply(handover))));
     }
 
     /** Returns a copy whose snapshots have no earlier state or idempotency key of an entity in their files. */
@@ -285,6 +304,10 @@ public final class EntityTable extends Entities implements StoredValues {
     /** Returns the mailboxes that are not empty, sorted by entity id. */
     public Map<String, DurableMailbox> mailboxes() {
         return CollectionConverters.asJava(mailboxes);
+    }
+
+    Iterator<Tuple2<String, DurableMailbox>> mailboxesFrom(String firstId) {
+        return CollectionConverters.asJava(mailboxes.iteratorFrom(firstId));
     }
 
     /** Returns a copy in which {@code event} is applied to the mailbox of its entity. */

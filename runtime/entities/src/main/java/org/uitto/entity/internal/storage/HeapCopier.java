@@ -50,7 +50,9 @@ final class HeapCopier {
         EntityTable sample = table.mapParts(part -> {
             HeapCopier copier = new HeapCopier(part);
             copiers.add(copier);
-            copier.copySample(single, runStart);
+            if (!part.rangeOrAll().isEmpty()) {
+                copier.copySample(single, runStart);
+            }
             return copier.copy;
         });
         return new StateStore.Sample<>(sample, copiers.stream().allMatch(copier -> copier.isComplete));

@@ -32,6 +32,16 @@ public record SliceRange(int number, int groups, int firstSlice, int endSlice) {
         return number < groups && equals(new SliceRange(number, groups));
     }
 
+    /** Returns whether a move has taken all slices from the group. */
+    public boolean isEmpty() {
+        return firstSlice == endSlice;
+    }
+
+    /** Returns whether the group has all slices of its type. */
+    public boolean isWhole() {
+        return endSlice - firstSlice == EntityTypeKey.SLICES;
+    }
+
     public SliceRange endingAt(int newEndSlice) {
         return new SliceRange(number, groups, firstSlice, newEndSlice);
     }
@@ -59,6 +69,8 @@ public record SliceRange(int number, int groups, int firstSlice, int endSlice) {
 
     @Override
     public String toString() {
-        return "slices " + firstSlice() + " to " + (endSlice() - 1);
+        return isEmpty()
+                ? "the layout or the earlier events of its type, which has moved"
+                : "slices " + firstSlice() + " to " + (endSlice() - 1);
     }
 }

@@ -19,6 +19,9 @@ import org.uitto.kryo.KryoLimits;
 public final class SplitSerializer extends ImmutableSerializer<Split> {
     static final int MIN_BYTES = 6;
 
+    /** Is added to the phase of a move, whose components follow the members: the numbers with 8 bytes each. */
+    private static final int MOVE_FLAG = 64;
+
     /** The phases by their stored numbers. */
     private static final List<Phase> PHASES =
             List.of(Phase.PLANNED, Phase.CUTTING, Phase.CUT, Phase.RELEASING, Phase.DONE, Phase.CANCELLED);
@@ -35,12 +38,20 @@ public final class SplitSerializer extends ImmutableSerializer<Split> {
         output.writeVarInt(split.parent(), true);
         output.writeVarInt(split.firstSlice(), true);
         output.writeVarInt(split.endSlice(), true);
-        output.writeVarInt(PHASES.indexOf(split.phase()), true);
+        output.writeVarInt(PHASES.indexOf(split.phase()) + (split.isMove() ? MOVE_FLAG : 0), true);
         limits.writeCount(output, split.members().size());
         split.members().forEach((node, address) -> {
             output.writeString(node);
             output.writeString(address);
         });
+        Split.Move move = split.move();
+        if (move != null) {
+            output.writeLong(move.id());
+            output.writeString(move.log());
+            output.writeLong(move.sizeBytes());
+            output.writeLong(move.release());
+            output.writeString(move.refusal());
+        }
     }
 
     @Override
@@ -49,7 +60,8 @@ public final class SplitSerializer extends ImmutableSerializer<Split> {
         int parent = input.readVarInt(true);
         int firstSlice = input.readVarInt(true);
         int endSlice = input.readVarInt(true);
-        int phase = input.readVarInt(true);
+        int flagged = input.readVarInt(true);
+        int phase = flagged & ~MOVE_FLAG;
         if (phase < 0 || phase >= PHASES.size()) {
             throw new KryoException("Unknown phase " + phase + " of a split. Update this node.");
         }
@@ -57,6 +69,14 @@ public final class SplitSerializer extends ImmutableSerializer<Split> {
         for (int left = limits.readCount(input, 2); left > 0; left--) {
             members.put(String.valueOf(input.readString()), String.valueOf(input.readString()));
         }
-        return new Split(number, parent, firstSlice, endSlice, PHASES.get(phase), members);
+        Split.Move move = phase == flagged
+                ? null
+                : new Split.Move(
+                        input.readLong(),
+                        String.valueOf(input.readString()),
+                        input.readLong(),
+                        input.readLong(),
+                        String.valueOf(input.readString()));
+        return new Split(number, parent, firstSlice, endSlice, PHASES.get(phase), members, move);
     }
 }

@@ -25,7 +25,7 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final EntityNode node;
-    private final String group;
+    private final EntityTypeRouter router;
     private final List<Unique<?>> declared;
     private final ActorRef<Object> destination;
     private final CommandRouter buffer;
@@ -33,13 +33,17 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
     /** Longer than the proxy's own timeout, so that its more specific error arrives first. */
     private final Duration timeout;
 
+    /** The group that was asked last. */
+    private volatile String group;
+
     /** Stays true once the gate is open. */
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
     private final AtomicBoolean hasLogged = new AtomicBoolean();
 
-    private ConstraintGate(EntityNode node, List<Unique<?>> declared, ActorRef<Object> destination) {
-        this.node = node;
+    private ConstraintGate(EntityTypeRouter router, List<Unique<?>> declared, ActorRef<Object> destination) {
+        this.router = router;
+        this.node = router.node();
         this.group = declared.get(0).typeKey().group();
         this.declared = declared;
         this.destination = destination;
@@ -54,7 +58,7 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
     /** Puts a gate before {@code router}, if there are any constraints. */
     public static void install(EntityTypeRouter router, List<Unique<?>> declared) {
         if (!declared.isEmpty()) {
-            router.useGate(destination -> new ConstraintGate(router.node(), declared, destination));
+            router.useGate(destination -> new ConstraintGate(router, declared, destination));
         }
     }
 
@@ -76,10 +80,14 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
             return;
         }
         Unique<?> constraint = declared.get(index);
-        node.<UniqueCommand.Enforcement>ask(
-                        group,
-                        replyTo -> new UniqueCommand.GetEnforcement<>(constraint.name(), constraint.version(), replyTo),
-                        timeout)
+        router.askOnlyGroup(timeout, (owner, left) -> {
+                    group = owner;
+                    return node.<UniqueCommand.Enforcement>ask(
+                            owner,
+                            replyTo -> new UniqueCommand.GetEnforcement<>(
+                                    constraint.name(), constraint.version(), replyTo),
+                            left);
+                })
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {
                         onFailure(constraint, StageFailures.causeOf(failure));
@@ -124,6 +132,6 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
         if (!hasLogged.getAndSet(true)) {
             LOG.warn("The commands of this process wait. If it is a voter, it takes the leadership. {}", problem);
         }
-        return node.operations().takeLeadershipIfAble(group, timeout);
+        return node.operations().takeLeadershipIfAble(node.raftGroupOf(group), timeout);
     }
 }

@@ -128,9 +128,10 @@ final class Declarations {
 
     static boolean isSplit(EntityTable table) {
         List<Split> splits = table.splitState().splits();
-        return table.groups() > 1
-                || table.rangeOrAll().number() > 0
-                || (!splits.isEmpty() && splits.stream().anyMatch(split -> split.phase() != Split.Phase.CANCELLED));
+        return !(table.rangeOrAll().isWhole() || table.rangeOrAll().isEmpty())
+                || (!splits.isEmpty()
+                        && splits.stream()
+                                .anyMatch(split -> !split.isMove() && split.phase() != Split.Phase.CANCELLED));
     }
 
     /** Returns why the group cannot have any constraint, as the predicate of a sentence; null if it can. */
@@ -139,6 +140,8 @@ final class Declarations {
         if (isSplit(table)) {
             return ONE_GROUP
                     + ", but the type has several. Remove the constraint, and see \"Split types\" in docs/guide/unique-keys.md";
+        } else if (table.isOutOfService()) {
+            return "is in another group, because its type has moved";
         }
         return context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH
                 ? "needs protocol version 6. Update all nodes, then run \"uitto upgrade\""

@@ -74,29 +74,33 @@ public final class UniqueClient {
             Duration remaining,
             CompletableFuture<Optional<String>> result) {
         router.gate().ifPresent(EntityTypeRouter.Gate::check);
-        node.query(type.group(), Consistency.linearizable(), lookup, remaining).whenComplete((owner, failure) -> {
-            Duration left = timeout.minusNanos(node.nanoTime() - startNanos).minus(POLL_INTERVAL);
-            if (failure != null) {
-                result.completeExceptionally(StageFailures.causeOf(failure));
-            } else if (owner.delay().isEmpty()) {
-                result.complete(Optional.of(owner.entityId()).filter(id -> !id.isEmpty()));
-            } else if (left.compareTo(timeout.dividedBy(2)) < 0) {
-                result.completeExceptionally(new ReplicationException.UniqueUnavailable(owner.delay()));
-            } else {
-                node.schedule(POLL_INTERVAL, () -> poll(lookup, startNanos, timeout, left, result));
-            }
-        });
+        router.askOnlyGroup(remaining, (group, left) -> node.query(group, Consistency.linearizable(), lookup, left))
+                .whenComplete((owner, failure) -> {
+                    Duration left =
+                            timeout.minusNanos(node.nanoTime() - startNanos).minus(POLL_INTERVAL);
+                    if (failure != null) {
+                        result.completeExceptionally(StageFailures.causeOf(failure));
+                    } else if (owner.delay().isEmpty()) {
+                        result.complete(Optional.of(owner.entityId()).filter(id -> !id.isEmpty()));
+                    } else if (left.compareTo(timeout.dividedBy(2)) < 0) {
+                        result.completeExceptionally(new ReplicationException.UniqueUnavailable(owner.delay()));
+                    } else {
+                        node.schedule(POLL_INTERVAL, () -> poll(lookup, startNanos, timeout, left, result));
+                    }
+                });
     }
 
     /** Reads a page from the leader, as an operator. */
     public CompletionStage<Page> inspect(Optional<RowKey> from, Duration timeout) {
         byte[] start = from.map(RowKey::bytes).orElse(new byte[0]);
         return new RebuildClient(router, type)
-                .<UniqueCommand.Listing>asOperator(token -> node.query(
-                        type.group(),
-                        Consistency.lease(),
-                        replyTo -> new UniqueCommand.Inspect<>(start, token, replyTo),
-                        timeout))
+                .<UniqueCommand.Listing>asOperator(token -> router.askOnlyGroup(
+                        timeout,
+                        (group, left) -> node.query(
+                                group,
+                                Consistency.lease(),
+                                replyTo -> new UniqueCommand.Inspect<>(start, token, replyTo),
+                                left)))
                 .thenApply(UniqueClient::pageOf);
     }
 
@@ -134,8 +138,10 @@ public final class UniqueClient {
     /** Returns when the permission expires. Fails with an {@link IllegalStateException} for a refusal. */
     public CompletionStage<Instant> allowRemoval(String name, Duration timeout) {
         return new RebuildClient(router, type)
-                .<RebuildCommand.Reply>asOperator(token -> node.ask(
-                        type.group(), replyTo -> new UniqueCommand.AllowRemoval<>(name, token, replyTo), timeout))
+                .<RebuildCommand.Reply>asOperator(token -> router.askOnlyGroup(
+                        timeout,
+                        (group, left) -> node.ask(
+                                group, replyTo -> new UniqueCommand.AllowRemoval<>(name, token, replyTo), left)))
                 .thenApply(reply -> Instant.parse(
                         RebuildClient.accepted(reply, "Cannot remove unique constraint " + name + " of " + type.name())
                                 .text()));

@@ -66,6 +66,7 @@ public final class UniqueKeys {
                 return update(before, decision.state(), event.entityId(), true).appendTo(decision);
             } else if (event instanceof EntityEvent.SplitUpdated updated
                     && updated.split().phase() == Split.Phase.PLANNED
+                    && !updated.split().isMove()
                     && !Declarations.isSplit(before)) {
                 throw new RejectionException(Rejection.of("Entity type " + declarations.type.name()
                         + " cannot be split: a unique constraint " + Declarations.ONE_GROUP

@@ -9,7 +9,7 @@ import java.util.Objects;
  *     store, so their size must be bounded. The others may be on disk
  */
 public record RowKind(int id) {
-    static final int FIRST_RESIDENT = 64;
+    public static final int FIRST_RESIDENT = 64;
 
     public RowKind {
         Objects.checkIndex(id, 2 * FIRST_RESIDENT);

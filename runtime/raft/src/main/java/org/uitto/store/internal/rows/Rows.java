@@ -91,6 +91,11 @@ public final class Rows {
         return streamOf(rows.range(from, until));
     }
 
+    /** Like {@link #range}, for any kinds, but without the rows that are on disk. */
+    public Stream<Row> onHeap(RowKey from, RowKey until) {
+        return streamOf(rows.range(from, until));
+    }
+
     /** Returns all rows of a resident kind, in order. */
     public Stream<Row> all(RowKind kind) {
         return range(kind.first(0), kind.first(Integer.MAX_VALUE));

@@ -102,6 +102,16 @@ public final class HeapMonitor implements Extension {
         return limit == null ? Double.NaN : (double) limit.limitBytes();
     }
 
+    /** Returns whether this many further bytes stay below the limit. Blocks, because it may force a collection. */
+    public boolean hasRoomFor(long bytes) {
+        if (heap == null || limit == null || heap.occupiedBytes() + bytes < limit.limitBytes()) {
+            return true;
+        }
+        synchronized (COLLECTING) {
+            return heap.measureLiveBytes() + bytes < limit.limitBytes();
+        }
+    }
+
     /** Returns the number of commands that the leaders on this node have rejected because of the limit of any member. */
     public long rejectionCount() {
         return rejections.sum();

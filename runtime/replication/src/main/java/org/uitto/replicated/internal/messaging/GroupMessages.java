@@ -21,6 +21,7 @@ import org.uitto.replicated.internal.machine.Slices;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StoredValues;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
+import org.uitto.store.internal.rows.Rows;
 
 /** The durable messages of one replica. Only the leader runs this code: the others just apply its row changes. Not thread-safe. */
 public final class GroupMessages {
@@ -76,9 +77,10 @@ public final class GroupMessages {
         return entities.placementOf(state, setup.group().value());
     }
 
+    /** A group without slices has no messages: those of a move that is copying are incomplete. */
     private MessageTable tableOf(Object state) {
-        return new MessageTable(
-                StoredValues.rowsOf(state), placementOf(state).slices().orElse(Slices.ALL));
+        Slices slices = placementOf(state).slices().orElse(Slices.ALL);
+        return new MessageTable(slices.isEmpty() ? Rows.EMPTY : StoredValues.rowsOf(state), slices);
     }
 
     private MessageHandler leader() {
@@ -110,6 +112,9 @@ public final class GroupMessages {
             decision = decision.andEvents(leader().eraser.discard(state, table, step.rows()), eventHandler);
         } else {
             decision = Decisions.of(state, leader().onRequest(state, table, (MessageCommand) command), eventHandler);
+        }
+        if (table.slices.isEmpty() && !(command instanceof MessageCommand.EraseCopies)) {
+            return decision; // The new group repeats the step.
         }
         return table.toEvent()
                 .appendTo(
@@ -238,7 +243,7 @@ public final class GroupMessages {
             leader = new MessageHandler(ofTerm, () -> lineage, tableOf(state));
         } else if (signal instanceof ReplicaSignal.LeadershipLost) {
             endLeadership();
-        } else if (leader != null && !StoredValues.rowsOf(state).isEmpty()) {
+        } else if (leader != null && (!StoredValues.rowsOf(state).isEmpty() || leader.hasRows())) {
             leader.onCommitted(tableOf(state));
         }
     }

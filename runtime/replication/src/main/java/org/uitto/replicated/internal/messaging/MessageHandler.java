@@ -104,7 +104,15 @@ final class MessageHandler {
                 .toList();
     }
 
+    /** Returns whether the last committed table has rows, which the cut of a move takes away. */
+    boolean hasRows() {
+        return committed.hasRows();
+    }
+
     void onCommitted(MessageTable table) {
+        if (committed.slices.isEmpty() && table.count(MessageTable.INBOX) > 0) {
+            context.execute(dispatcher::onAdded); // A move has completed its copy.
+        }
         committed = table;
         isOverflowing &= isOutboxFull(table);
         relay.onCommitted(table);
@@ -144,8 +152,12 @@ final class MessageHandler {
     }
 
     private Effect<Object, Object> eraseCopies(Object state, MessageTable table, MessageCommand.EraseCopies request) {
-        boolean isAddressee = table.slices.equals(request.slices());
-        return isAddressee && !StoredValues.rowsOf(state).isEmpty()
+        // The log of a group that a move has vacated still has its messages. Its handover must be gone before the
+        // purge.
+        boolean isVacated = table.slices.isEmpty();
+        boolean isAddressee = table.slices.equals(request.slices())
+                && !(isVacated && context.placementOf(state).hasHandover());
+        return isAddressee && (isVacated || !StoredValues.rowsOf(state).isEmpty())
                 ? eraser.eraseCopies(state, table, request)
                 : effects.reply(request.replyTo(), isAddressee);
     }

@@ -111,6 +111,10 @@ public final class MessageTable {
         set(COUNTERS.first(slices.first()), output.toBytes());
     }
 
+    boolean hasRows() {
+        return !rows.isEmpty();
+    }
+
     long lastSent() {
         return lastSent;
     }

@@ -175,7 +175,10 @@ final class Relay {
     }
 
     private void send(Channel channel) {
-        if (channel.isBusy || (channel.queue.isEmpty() && !channel.isProbeDue) || !pauses.isEmpty()) {
+        if (channel.isBusy
+                || (channel.queue.isEmpty() && !channel.isProbeDue)
+                || !pauses.isEmpty()
+                || committed.slices.isEmpty()) {
             return;
         }
         List<Pending> batch = new ArrayList<>();
@@ -338,7 +341,9 @@ final class Relay {
     }
 
     /** Batches that are still in flight do no harm, because the receiver drops duplicates. */
-    private void onRoutes(String receiver, List<Route> routes) {
+    private void onRoutes(String receiver, List<Route> all) {
+        List<Route> routes =
+                all.stream().filter(route -> !route.slices().isEmpty()).toList();
         lookups.remove(receiver);
         Collection<Channel> before =
                 Objects.requireNonNull(channels.get(receiver)).values();

@@ -188,11 +188,17 @@ public final class CommandRouter {
 
     private void retryRefused(ActorRef<Object> proxy) {
         List<Object> expired;
+        List<Object> excess = new ArrayList<>();
         synchronized (this) {
             expired = takeExpired(refused);
+            while (refused.size() > maxHeld) { // A move refuses commands for as long as it copies.
+                excess.add(refused.removeLast().message());
+            }
         }
+        failAsOverloaded(excess);
         ReplicationException reason = new ReplicationException.NotLeader("The entity has moved to another group, but "
-                + name + " did not report which within " + Durations.format(timeout) + " (uitto.proxy.give-up-after)");
+                + name + " did not report which within " + Durations.format(timeout)
+                + " (uitto.proxy.give-up-after). A move of its type may still be copying the entities");
         expired.forEach(message -> SendFailure.failed(message, reason, undelivered));
         onMoved(proxy);
     }
@@ -347,6 +353,10 @@ public final class CommandRouter {
         if (isFirst) {
             onHeld.run();
         }
+        failAsOverloaded(excess);
+    }
+
+    private void failAsOverloaded(List<Object> excess) {
         excess.forEach(part -> SendFailure.failed(
                 part,
                 new ReplicationException.Overloaded("The router of " + name + " is overloaded: " + maxHeld

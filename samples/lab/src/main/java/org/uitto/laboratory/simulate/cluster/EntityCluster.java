@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,6 +65,7 @@ public final class EntityCluster extends SimulatedCluster {
     private final Coverage coverage = new Coverage();
     private final Duration epoch;
     private final Map<NodeId, EntityProcess> processes = new HashMap<>();
+    private final Set<String> movedOut = new HashSet<>();
     private boolean checksLogs = true;
     private int clientCount;
     private boolean hasAllEvents;
@@ -143,7 +146,14 @@ public final class EntityCluster extends SimulatedCluster {
 
     @Override
     public String raftGroupOf(String name) {
-        return setup.isShared() ? HostedType.groupOfLog(Sharing.LOG) : name;
+        return setup.isShared() && !movedOut.contains(name) ? HostedType.groupOfLog(Sharing.LOG) : name;
+    }
+
+    /** Notes the groups that moves out of the log have created. */
+    void onLayout(GroupLayout layout) {
+        layout.splits().stream()
+                .filter(split -> split.isMove() && split.log().isEmpty())
+                .forEach(split -> movedOut.add(GroupLayout.nameOf(key, split.number())));
     }
 
     Workload workload() {
@@ -342,7 +352,7 @@ public final class EntityCluster extends SimulatedCluster {
     @Override
     protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId id) {
         boolean isOfType = id.value().endsWith("-" + key.name());
-        if (setup.isShared() && isOfType) {
+        if (setup.isShared() && id.value().equals(key.group())) {
             return observe(process, id, Optional.empty(), List.of(new RoleObserver() {
                 @Override
                 public void onTransition(RoleState before, Transition transition, LogView log) {

@@ -52,6 +52,7 @@ public final class OperatorCommands {
     private final List<Backup> backups = new ArrayList<>();
     private List<NodeId> contacts = List.of();
     private int fileCount;
+    private boolean hasMovedType;
 
     /** Creates a temporary folder for the backups. */
     OperatorCommands(EntityCluster cluster) {
@@ -78,13 +79,17 @@ public final class OperatorCommands {
     }
 
     public GroupLayout layout() {
-        return cluster.retry(
+        GroupLayout layout = cluster.retry(
                 "The layout cannot be read", () -> process().entities().layout(REPLY_TIMEOUT));
+        cluster.onLayout(layout);
+        return layout;
     }
 
     /** Returns the groups that own slices, in the order of their creation. */
     public List<String> groups() {
-        return cluster.setup().isShared() ? List.of(cluster.groupOf(0)) : groupsOfType();
+        return cluster.setup().isShared() && !hasMovedType
+                ? List.of(cluster.groupOf(0))
+                : groupsOfType().stream().map(cluster::raftGroupOf).distinct().toList();
     }
 
     /** Like {@link #groups}, but names a shared type's part instead of its log. */
@@ -245,6 +250,28 @@ public final class OperatorCommands {
     String split(int slice) {
         return cluster.retry("A split failed", () -> process().entities().split(slice, TIMEOUT))
                 .name();
+    }
+
+    /** Excludes the backups so far from restores, because running clients keep the places that they have learned. */
+    void prepareMoveOfType() {
+        hasMovedType = true;
+        forgetBackups();
+    }
+
+    /** Returns whether the type may have left the log in which it was created. */
+    public boolean hasMovedType() {
+        return hasMovedType;
+    }
+
+    /** Starts to move a shared type out of its log, or back into it, and repeats that until it succeeds. */
+    CompletionStage<GroupLayout> startMoveOfType() {
+
+        String owner = GroupLayout.nameOf(cluster.key(), layout().ownerOf(0));
+        Optional<String> log = Optional.of(Sharing.LOG)
+                .filter(name -> cluster.raftGroupOf(owner).equals(owner));
+        cluster.count(log.isPresent() ? "MOVE TYPE: IN" : "MOVE TYPE: OUT");
+        return cluster.retryAsync(
+                "A move of the type failed", () -> process().entities().move(log, TIMEOUT));
     }
 
     /** Requires that the split of a shared type is refused. */

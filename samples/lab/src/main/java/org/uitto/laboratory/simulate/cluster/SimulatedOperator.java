@@ -6,8 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
+import org.uitto.entity.Split;
 import org.uitto.laboratory.simulate.cluster.OperatorCommands.Backup;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -158,6 +161,49 @@ public final class SimulatedOperator {
         }
         commands.upgrade(ProtocolVersion.THIRD);
         commands.split(random.below(EntityTypeKey.SLICES));
+    }
+
+    /**
+     * Moves a shared type out of its log, or back into it, while nodes crash and a backup runs. No later action may split the type or undo the move: running clients keep the places that they have
+     * learned.
+     */
+    public void moveType() {
+        workload.prepare(OperatorAction.RESTART);
+        commands.prepareMoveOfType();
+        clients.setIdle(false);
+        clients.accompanyOperation();
+        runForUpTo(3);
+        int owner = commands.layout().ownerOf(0);
+        CompletableFuture<GroupLayout> moved = commands.startMoveOfType().toCompletableFuture();
+        crashSome();
+        for (int left = 3; left > 0; left--) {
+            GroupLayout layout = commands.layout();
+            while (!moved.isDone()
+                    && layout.ownerOf(0) == owner
+                    && layout.pending()
+                            .filter(split -> split.phase() == Split.Phase.CUTTING)
+                            .isEmpty()) {
+                world.runFor(Duration.ofMillis(5));
+                layout = commands.layout();
+            }
+            layout.pending().ifPresent(split -> nodes.count("MOVE TYPE: FAULT IN " + split.phase()));
+            clients.burstSoon(3);
+            if (random.chance(0.3)) {
+                backUp();
+            } else {
+                crashSome();
+            }
+        }
+        nodes.join(moved);
+        checkAll();
+    }
+
+    private void crashSome() {
+        world.runFor(Duration.ofMillis(random.between(1, 200)));
+        List<NodeId> victims = some(members, random.below(members.size() + 1));
+        victims.forEach(nodes::kill);
+        world.runFor(Duration.ofMillis(random.between(1, 1_500)));
+        victims.forEach(nodes::start);
     }
 
     /** Lets the groups move apart, and brings them together again. */

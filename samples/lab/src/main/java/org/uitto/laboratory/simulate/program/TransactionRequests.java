@@ -86,7 +86,9 @@ final class TransactionRequests {
 
     /** May send a transaction, in a step of {@code sender}. */
     void send(EntityProcess sender) {
-        if (!random.chance(chance)) {
+        if (!random.chance(chance)
+                || cluster.commands().hasMovedType()) { // The checker compares the indexes of one group.
+
             return;
         } else if (random.chance(0.55) || runCount++ >= MAX_RUNS_PER_CHECK) {
             submit(sender, generate(sender, false));

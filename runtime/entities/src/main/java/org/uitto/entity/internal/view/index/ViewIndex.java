@@ -366,7 +366,7 @@ public final class ViewIndex implements RecordChange.Reader {
     private ViewStatus statusOf(ViewState view) {
         SliceRange slices = committed.rangeOrAll();
         int doneSlices = view.checkedSlices < 0 ? view.builtSlices : view.checkedSlices;
-        int percent = 100 * (doneSlices - slices.firstSlice()) / (slices.endSlice() - slices.firstSlice());
+        int percent = 100 * (doneSlices - slices.firstSlice()) / Math.max(1, slices.endSlice() - slices.firstSlice());
         ViewBuilder running = builder;
         // A node must not become ready before it knows whether the view has failed.
         boolean isBuilt = running != null && view.isReady && (!view.mayHaveFailures() || view.failure != null);

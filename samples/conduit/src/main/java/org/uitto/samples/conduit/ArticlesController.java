@@ -39,7 +39,6 @@ import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
 import org.uitto.samples.conduit.storage.Article;
 import org.uitto.samples.conduit.storage.Article.Content;
-import org.uitto.samples.conduit.storage.Comment;
 import org.uitto.samples.conduit.storage.Storage;
 import org.uitto.samples.conduit.storage.User;
 
@@ -142,10 +141,7 @@ class ArticlesController {
         User user = authentication.user(request);
         Article article = articleAt(storage, slug);
         requireAuthor(user, article.authorId(), "article");
-        storage.articles.delete(article.id());
-        for (Comment comment : storage.commentsOf(article)) {
-            storage.comments.delete(Comment.idOf(article.id(), comment.number()));
-        }
+        storage.deleteArticle(article.id());
     }
 
     @RequestMapping(

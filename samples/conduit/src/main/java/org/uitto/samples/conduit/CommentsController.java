@@ -6,11 +6,9 @@ import static org.uitto.samples.conduit.Refusal.given;
 import static org.uitto.samples.conduit.Refusal.requireAuthor;
 import static org.uitto.samples.conduit.Refusal.text;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -57,14 +55,8 @@ class CommentsController {
     Map<String, Shown> add(WebRequest request, @PathVariable String slug, @RequestBody Body body) {
         User user = authentication.user(request);
         String text = text("body", given(body.comment(), "comment").body(), "", 10_000);
-        String articleId = articleAt(storage, slug).id();
-        while (true) { // The API has integers as ids, so two random ones may be equal.
-            int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-            Comment comment = new Comment(articleId, number, user.id(), Instant.now(), text);
-            if (storage.comments.create(Comment.idOf(articleId, number), comment)) {
-                return Map.of("comment", shown(comment, Profile.of(user, Optional.of(user))));
-            }
-        }
+        Comment comment = found(storage.addComment(articleAt(storage, slug).id(), user.id(), text), "article");
+        return Map.of("comment", shown(comment, Profile.of(user, Optional.of(user))));
     }
 
     @DeleteMapping("/{number}")

@@ -2,11 +2,24 @@ package org.uitto.samples.conduit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.annotation.DirtiesContext;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.Records;
 import org.uitto.samples.conduit.Client.Response;
+import org.uitto.samples.conduit.storage.Article;
+import org.uitto.samples.conduit.storage.Comment;
+import org.uitto.samples.conduit.storage.Storage;
 import org.uitto.spring.UittoTest;
 
 /** Calls each endpoint of the specification. */
@@ -114,5 +127,63 @@ class ConduitTest {
         assertList("?favorited=bert", "[] of 0");
         assertValue(guest, "GET /api/tags", "/tags", "[\"tea\"]");
         assertThat(publish(anna, "हिंदी", "")).startsWith("/api/articles/हिंदी-");
+    }
+
+    @Test
+    void anArticleIsDeletedWithAnyNumberOfComments(@Autowired Storage storage, @Autowired ActorSystem<?> system) {
+        String other = publish(anna, "Other", "");
+        bert.send("POST " + other + "/comments {'comment':{'body':'Stays'}}").expect(200);
+        Records<Comment> comments =
+                Records.of(system, RecordBehavior.<Comment>typeKey("Comment")).withTimeout(Client.TIMEOUT);
+
+        for (int count : List.of(0, 998, 999, 2_100)) {
+            String path = publish(anna, "A", "");
+            Article article = ArticlesController.articleAt(storage, path.substring(path.lastIndexOf('/') + 1));
+            // Comments with equal times have equal keys in the view.
+            IntStream.range(0, count)
+                    .mapToObj(i -> comments.create(
+                                    Comment.idOf(article.id(), i),
+                                    new Comment(article.id(), i, article.authorId(), Instant.EPOCH, "Text"))
+                            .toCompletableFuture())
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            assertThat(storage.commentsOf(article)).hasSize(count);
+
+            anna.send("DELETE " + path).expect(200);
+
+            guest.send("GET " + path).expect(404);
+            assertThat(storage.addComment(article.id(), article.authorId(), "Late"))
+                    .isEmpty();
+            assertThat(storage.comments.all().values())
+                    .as("after %s comments", count)
+                    .extracting(Comment::body)
+                    .containsExactly("Stays");
+        }
+    }
+
+    @Test
+    void commentsThatRaceWithTheDeletionLeaveNoOrphan(@Autowired Storage storage) {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (int round = 0; round < 10; round++) {
+                String path = publish(anna, "A", "");
+                String comment = "POST " + path + "/comments {'comment':{'body':'Text'}}";
+                bert.send(comment).expect(200);
+                var racers = IntStream.range(0, 4)
+                        .mapToObj(racer -> CompletableFuture.supplyAsync(
+                                () -> IntStream.range(0, 3)
+                                        .mapToObj(i -> bert.send(comment).status())
+                                        .toList(),
+                                threads))
+                        .toList();
+
+                anna.send("DELETE " + path).expect(200);
+
+                racers.forEach(statuses -> assertThat(statuses.join()).isSubsetOf(200, 404));
+                assertThat(storage.comments.all()).isEmpty();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
     }
 }

@@ -1,9 +1,12 @@
 package org.uitto.samples.conduit.storage;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.springframework.context.annotation.Bean;
 import org.springframework.stereotype.Component;
@@ -15,18 +18,25 @@ import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.BlockingRecords;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.Records;
+import org.uitto.entity.transactions.Transaction;
+import org.uitto.entity.transactions.Transactions;
 
-/** The three types of records, and the queries of the list pages. */
+/** The three types of records, the queries of the list pages, and the transactions that keep each comment with its article. */
 @Component
 public final class Storage {
     /** Some articles, and the number of all that match. */
     public record Page(Collection<Article> articles, long total) {}
 
+    /** Leaves one write of a transaction for the article. */
+    private static final int COMMENTS_PER_DELETE = Transaction.MAX_STEPS - 1;
+
     public final BlockingRecords<User> users;
     public final BlockingRecords<Article> articles;
     public final BlockingRecords<Comment> comments;
+    private final Transactions transactions;
 
     Storage(ActorSystem<?> system) {
+        transactions = Transactions.of(system);
         users = Records.of(system, User.KEY).blocking();
         articles = Records.of(system, Article.KEY).blocking();
         comments = Records.of(system, Comment.KEY).blocking();
@@ -77,6 +87,48 @@ public final class Storage {
 
     public List<Comment> commentsOf(Article article) {
         return all(comments, comments.query(Comment.BY_ARTICLE).prefix(article.id()));
+    }
+
+    /** Returns the new comment, or nothing if the article has been deleted. */
+    public Optional<Comment> addComment(String articleId, String authorId, String body) {
+        return transactions.run(tx -> {
+            if (tx.get(Article.KEY, articleId).isEmpty()) {
+                return Optional.empty();
+            }
+            Comment comment = new Comment(articleId, freeNumber(tx, articleId), authorId, Instant.now(), body);
+            tx.create(Comment.KEY, Comment.idOf(articleId, comment.number()), comment);
+            return Optional.of(comment);
+        });
+    }
+
+    /** The API has integers as ids, so two random ones may be equal. */
+    private static int freeNumber(Transaction tx, String articleId) {
+        while (true) {
+            int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
+            if (tx.get(Comment.KEY, Comment.idOf(articleId, number)).isEmpty()) {
+                return number;
+            }
+        }
+    }
+
+    /**
+     * Deletes an article with its comments. With 999 or more, that takes several transactions. The last one deletes the article, so a failure leaves no orphan, and the
+     * author can repeat the request.
+     */
+    public void deleteArticle(String id) {
+        boolean isDone;
+        do {
+            isDone = transactions.run(tx -> {
+                Set<String> ids = tx.list(comments.query(Comment.BY_ARTICLE).prefix(id), COMMENTS_PER_DELETE)
+                        .keySet();
+                ids.forEach(comment -> tx.delete(Comment.KEY, comment));
+                boolean isLast = ids.size() < COMMENTS_PER_DELETE;
+                if (isLast) {
+                    tx.delete(Article.KEY, id);
+                }
+                return isLast;
+            });
+        } while (!isDone);
     }
 
     private Page page(ViewQuery<?> query, int offset, int limit) {

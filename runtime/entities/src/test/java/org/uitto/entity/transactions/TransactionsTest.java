@@ -93,6 +93,28 @@ class TransactionsTest {
     }
 
     @Test
+    void unchangedReadsOfDifferentClassesNeverConflict() {
+        cluster.records(Owner.KEY).create("unchanged", new Owner("unchanged@example.com"));
+        cluster.records(Pet.KEY).create("unchanged", new Pet("unchanged", "Rex"));
+        AtomicInteger attemptCount = new AtomicInteger();
+        int rounds = 5;
+
+        for (int round = 0; round < rounds; round++) {
+            cluster.transactions.run(tx -> {
+                attemptCount.incrementAndGet();
+                tx.get(Owner.KEY, "never stored");
+                tx.get(Owner.KEY, "unchanged");
+                tx.get(Pet.KEY, "never stored");
+                return tx.get(Pet.KEY, "unchanged");
+            });
+        }
+
+        assertEquals(rounds, attemptCount.get());
+        cluster.records(Pet.KEY).delete("unchanged");
+        cluster.records(Owner.KEY).delete("unchanged");
+    }
+
+    @Test
     void aTransferFollowsEarlierCommandsAndCommitsWholeOrNotAtAll() {
         var anna = cluster.account("anna");
         var bert = cluster.ported("bert");

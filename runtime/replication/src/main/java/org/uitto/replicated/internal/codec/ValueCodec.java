@@ -173,6 +173,16 @@ public final class ValueCodec {
         return bytes;
     }
 
+    /** Serializes a value without its schemas. These may include classes of earlier values, and so differ between two calls for the same value. */
+    public byte[] writeForComparison(Object value) throws CodecException {
+        BufferTrimmer.reset(buffer);
+        append(value, buffer);
+        appended = ClassShapes.NONE;
+        byte[] bytes = buffer.toBytes();
+        BufferTrimmer.reset(buffer);
+        return bytes;
+    }
+
     public ActorSystem<?> system() {
         return system;
     }

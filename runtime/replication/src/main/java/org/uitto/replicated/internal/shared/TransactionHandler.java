@@ -156,7 +156,8 @@ final class TransactionHandler {
     private byte[] hashOf(Object reply) {
         codec = codec == null ? new ValueCodec(system) : codec;
         try {
-            return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(codec.write(List.of(reply))), HASH_BYTES);
+            return Arrays.copyOf(
+                    MessageDigest.getInstance("SHA-256").digest(codec.writeForComparison(reply)), HASH_BYTES);
         } catch (CodecException e) {
             throw new RejectionException(
                     Rejection.of("The reply to a read in a transaction must be serializable. " + e.getMessage()));

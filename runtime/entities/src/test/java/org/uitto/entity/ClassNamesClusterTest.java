@@ -175,6 +175,10 @@ class ClassNamesClusterTest {
         // Records are built like an application, so their remote messages and their event have names.
         assertEquals(
                 List.of(
+                        "KeyedUpdate$Commit",
+                        "KeyedUpdate$Committed",
+                        "KeyedUpdate$Lookup",
+                        "KeyedUpdate$Pending",
                         "RecordBehavior$Changed",
                         "RecordCommand$CopyDiffers",
                         "RecordCommand$Create",
@@ -182,7 +186,9 @@ class ClassNamesClusterTest {
                         "RecordCommand$Delete",
                         "RecordCommand$Get",
                         "RecordCommand$Replace",
-                        "RecordCommand$Replaced"),
+                        "RecordCommand$Replaced",
+                        "SequenceBehavior$Reserve",
+                        "SequenceBehavior$Reserved"),
                 ClassPathIndex.subtypesOf(KryoSerializable.class, getClass().getClassLoader()).stream()
                         .filter(type -> !type.getProtectionDomain()
                                 .getCodeSource()

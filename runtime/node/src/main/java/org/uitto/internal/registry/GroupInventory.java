@@ -30,7 +30,7 @@ public final class GroupInventory {
      * @param initialVersion the version of the initial members up to which this node has been one of them without a gap
      * @param nodes those that have listed all their groups during that time
      */
-    record Listing(long initialVersion, List<NodeId> nodes, List<GroupId> groups) {
+    record Listing(long initialVersion, List<NodeId> nodes, List<GroupId> groups) implements RegistryMessage {
         static final Listing EMPTY = new Listing(0, List.of(), List.of());
     }
 

@@ -59,6 +59,13 @@ public final class BenchCommand implements Callable<Integer> {
         private int entityGrowth;
 
         @Option(
+                names = "--move",
+                paramLabel = "COUNT",
+                description =
+                        "Measures the pause when COUNT entities of 100 bytes on the disk store move into a shared log, and out again.")
+        private int move;
+
+        @Option(
                 names = "--metrics",
                 paramLabel = "GROUPS",
                 description =
@@ -239,6 +246,8 @@ public final class BenchCommand implements Callable<Integer> {
                     spec.commandLine().getErr()::println);
         } else if (alternative.entityGrowth > 0) {
             return new EntityGrowthBench(alternative.entityGrowth, step -> print(out, step));
+        } else if (alternative.move > 0) {
+            return new MoveBench(alternative.move);
         } else if (alternative.metrics > 0) {
             return new MetricsBench(alternative.metrics);
         } else if (alternative.overload > 0) {
@@ -325,6 +334,8 @@ public final class BenchCommand implements Callable<Integer> {
             throw invalid("--store requires --entities.");
         } else if (alternative.entityGrowth < 0 || alternative.entityGrowth > 100_000_000) {
             throw invalid("--entity-growth must be from 1 to 100000000.");
+        } else if (alternative.move < 0 || alternative.move > 100_000_000) {
+            throw invalid("--move must be from 1 to 100000000.");
         } else if (entityGroups < 1 || entityGroups > 128) {
             throw invalid("--entity-groups must be from 1 to 128.");
         } else if (entityGroups > 1 && alternative.entities == 0) {

@@ -1,0 +1,169 @@
+package org.uitto.samples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.pattern.StatusReply;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.uitto.Raft;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntitySplitting;
+import org.uitto.entity.transactions.Transactions;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.internal.testing.Waiting;
+import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.workload.TextEntity;
+import org.uitto.log.NodeId;
+import org.uitto.samples.accounts.Account;
+import org.uitto.tools.commandline.ActorSystems;
+
+/** Follows "Moving existing types into a shared log" in docs/operate/upgrade.md, with the data of the real release 0.6, under load and through a kill. */
+@Tag("long")
+@Timeout(900)
+class MoveAfterUpgradeTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final int COUNT = 3_000;
+    private static final String TYPE = TextEntity.KEY.name();
+
+    private final String released = ReleasedJar.pathOfSixth();
+
+    private static CommandRun run(LocalCluster cluster, String command) {
+        return CommandRun.of(Stream.concat(
+                        Stream.of(command.split(" ")),
+                        Stream.of("--config", cluster.clientConfig().toString()))
+                .toArray(String[]::new));
+    }
+
+    private static void awaitSuccess(LocalCluster cluster, String command) {
+        Waiting.waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+            CommandRun run = run(cluster, command);
+            assertEquals(0, run.exitCode(), run + cluster.lastOutput());
+        });
+    }
+
+    private static CompletableFuture<Long> write(ActorSystem<?> client, String id) {
+        return ClusterSharding.get(client)
+                .entityRefFor(TextEntity.KEY, id)
+                .<Long>ask(replyTo -> new TextEntity.Write(new byte[100], replyTo), TIMEOUT)
+                .toCompletableFuture();
+    }
+
+    private static List<Long> writeAll(ActorSystem<?> client) {
+        return IntStream.range(0, COUNT).mapToObj(id -> write(client, "n" + id)).toList().stream()
+                .map(CompletableFuture::join)
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void theTypesOfTheLastReleaseMoveInAndOut() {
+        LocalCluster.Options options = new LocalCluster.Options(
+                "uitto { events.keep = all, proxy.give-up-after = 120 s }", LocalCluster.Options.QUICK_START);
+        try (LocalCluster cluster = LocalCluster.create(List.of(SampleActor.LEAVES, SampleActor.ACCOUNTS), options)) {
+            cluster.nodes().forEach(node -> cluster.runFrom(node, released));
+            cluster.startAll();
+            ActorSystem<Void> client =
+                    ActorSystems.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 120 s")
+                            .withFallback(ActorSystems.load(cluster.clientConfig())));
+            try {
+                assertEquals(List.of(1L), writeAll(client));
+                ClusterSharding.get(client)
+                        .entityRefFor(Account.KEY, "anna")
+                        .<Long>askWithStatus(replyTo -> new Account.Deposit(5, replyTo), TIMEOUT)
+                        .toCompletableFuture()
+                        .join();
+                EventOffset offset = Events.of(client)
+                        .currentEventsBySlices(TextEntity.KEY, 0, 1023, EventOffset.NONE)
+                        .runWith(Sink.last(), client)
+                        .toCompletableFuture()
+                        .join()
+                        .offset();
+                for (String node : cluster.nodes()) {
+                    cluster.stopAndWait(node);
+                    cluster.runFrom(node, LocalCluster.OWN_CLASS_PATH);
+                    cluster.start(node);
+                    awaitSuccess(cluster, "status");
+                }
+                assertTrue(
+                        run(cluster, "move " + TYPE + " --to main --yes").err().contains("uitto upgrade"));
+                awaitSuccess(cluster, "upgrade --yes");
+
+                List<CompletableFuture<Long>> writes = new ArrayList<>();
+                CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
+                        () -> run(cluster, "move " + TYPE + " --to main --yes"), task -> new Thread(task).start());
+                Waiting.waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> {
+                    writes.add(write(client, "busy"));
+                    return move.isDone()
+                            || EntitySplitting.of(client)
+                                            .confirmedLayout(TextEntity.KEY, TIMEOUT)
+                                            .toCompletableFuture()
+                                            .join()
+                                            .everOwned(0, 0)
+                                            .size()
+                                    > 1;
+                });
+                String leader = Raft.get(client)
+                        .operations()
+                        .status(TextEntity.KEY.group(), cluster.contact("a"), TIMEOUT)
+                        .toCompletableFuture()
+                        .join()
+                        .group()
+                        .leader()
+                        .map(NodeId::value)
+                        .orElse("a");
+                cluster.kill(leader);
+                cluster.start(leader);
+                Waiting.waitAtMost(TIMEOUT)
+                        .pollInterval(Duration.ofMillis(100))
+                        .until(() -> writes.add(write(client, "busy")) && move.isDone());
+                assertEquals(0, move.join().exitCode(), move.join() + cluster.lastOutput());
+                assertEquals(
+                        LongStream.rangeClosed(1, writes.size()).boxed().toList(),
+                        writes.stream().map(CompletableFuture::join).toList());
+                awaitSuccess(cluster, "move Account --to main --yes");
+                assertEquals(List.of(2L), writeAll(client));
+                Transactions.of(client)
+                        .withTimeout(TIMEOUT)
+                        .submit(tx -> {
+                            tx.<Account.Command, StatusReply<Long>>write(
+                                    ClusterSharding.get(client).entityRefFor(Account.KEY, "anna"),
+                                    replyTo -> new Account.Deposit(5, replyTo));
+                            return tx.<TextEntity.Write, Long>write(
+                                    ClusterSharding.get(client).entityRefFor(TextEntity.KEY, "paid"),
+                                    replyTo -> new TextEntity.Write(new byte[1], replyTo));
+                        })
+                        .toCompletableFuture()
+                        .join();
+
+                awaitSuccess(cluster, "move " + TYPE + " --to own --yes");
+                awaitSuccess(cluster, "split " + TYPE + " --into 2 --yes");
+                assertEquals(List.of(3L), writeAll(client));
+                assertEquals(
+                        2 * COUNT + writes.size() + 1,
+                        Events.of(client)
+                                .currentEventsBySlices(TextEntity.KEY, 0, 1023, offset)
+                                .runWith(Sink.seq(), client)
+                                .toCompletableFuture()
+                                .join()
+                                .size());
+                awaitSuccess(cluster, "status");
+            } finally {
+                ActorSystems.stop(client);
+            }
+        }
+    }
+}

@@ -67,6 +67,11 @@ public final class EntityErasure {
      */
     public CompletionStage<Done> erase(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
+        if (ClusterSharding.isInTransaction()) {
+            throw new IllegalStateException(
+                    "An erasure in " + typeKey.name()
+                            + " would bypass the transaction, and remain if that aborts. Erase the entity after the transaction.");
+        }
         return within(
                 timeout,
                 "erasing entity " + entityId,

@@ -59,8 +59,8 @@ final class Attempt implements Transaction {
     Attempt(TransactionClient client, Duration timeout, Set<String> completeVersions) {
         this.client = client;
         this.completeVersions = completeVersions;
-        this.reads = new ReadSteps(client, timeout);
         this.writes = new WriteSteps(client);
+        this.reads = new ReadSteps(client, timeout, writes);
     }
 
     @Override
@@ -162,7 +162,17 @@ final class Attempt implements Transaction {
 
     @Override
     public <T> Map<String, T> list(ViewQuery<?> query, int limit) {
-        return recordsOf(query, rows(query, limit));
+        // A record may have several rows, but a caller takes a short result for the end of the range.
+        for (int rowLimit = limit; ; rowLimit = Math.min(2 * rowLimit, ViewQuery.MAX_PAGE_ROWS)) {
+            List<? extends ViewRow<?>> rows = rows(query, rowLimit);
+            List<String> ids =
+                    rows.stream().map(ViewRow::entityId).distinct().limit(limit).toList();
+            if (ids.size() == limit || rows.size() < rowLimit) {
+                return recordsOf(query.view().typeKey(), ids);
+            } else if (rowLimit == ViewQuery.MAX_PAGE_ROWS) {
+                throw reads.tooMany("rows of the " + query.view() + ", which are too few for " + limit + " records,");
+            }
+        }
     }
 
     @Override

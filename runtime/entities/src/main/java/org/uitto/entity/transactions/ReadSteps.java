@@ -38,8 +38,10 @@ final class ReadSteps {
     final List<byte[]> hashes = new ArrayList<>(4);
     private final TransactionClient client;
     private final Duration timeout;
+    private final WriteSteps writes;
 
-    ReadSteps(TransactionClient client, Duration timeout) {
+    ReadSteps(TransactionClient client, Duration timeout, WriteSteps writes) {
+        this.writes = writes;
         this.client = client;
         this.timeout = timeout;
     }
@@ -51,7 +53,7 @@ final class ReadSteps {
 
     /** Returns the reply to a command, which the commit must get again. */
     Object read(EntityTypeKey<?> type, EntityCommand<?> command) {
-        WriteSteps.requireRoom(steps.size(), "reads");
+        writes.requireRoom(steps.size(), "reads");
         TransactionStep step = client.step(type, command);
         TransactionOutcome outcome = await(send(step));
         add(step, outcome.header().bytes());
@@ -71,7 +73,11 @@ final class ReadSteps {
     }
 
     <T> T await(CompletionStage<T> request) {
-        return client.awaitRead(request, timeout);
+        try {
+            return client.awaitRead(request, timeout);
+        } catch (RuntimeException e) {
+            throw writes.abort(e); // It may depend on the state, and the commit cannot check it.
+        }
     }
 
     /** Returns the replies to commands for entities that a query protects. */
@@ -89,7 +95,7 @@ final class ReadSteps {
     }
 
     private RangeCommand.Mark watch(EntityTypeKey<?> type) {
-        WriteSteps.requireRoom(steps.size(), "reads");
+        writes.requireRoom(steps.size(), "reads");
         return (RangeCommand.Mark) await(send(client.step(type, new RangeCommand.Watch<>(client.noReplyTo()))))
                 .values()
                 .get(0);
@@ -143,9 +149,10 @@ final class ReadSteps {
         return List.copyOf(ids);
     }
 
-    private static IllegalStateException tooMany(String subject) {
-        return new IllegalStateException("A transaction cannot read more than " + ViewQuery.MAX_PAGE_ROWS + " "
-                + subject + " at once. Use list with a limit; see \"Large cascades\" in docs/guide/transactions.md.");
+    RuntimeException tooMany(String subject) {
+        return writes.abort(new IllegalStateException(
+                "A transaction cannot read more than " + ViewQuery.MAX_PAGE_ROWS + " " + subject
+                        + " at once. Use list with a limit; see \"Large cascades\" in docs/guide/transactions.md."));
     }
 
     /** Returns the owner of a unique key, and protects that result. */

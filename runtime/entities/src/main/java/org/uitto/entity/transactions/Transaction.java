@@ -39,13 +39,13 @@ public interface Transaction extends Writes {
      */
     <T> Map<String, T> list(ViewQuery<?> query);
 
-    /** Like {@link #list(ViewQuery)}, for the first 1 to {@value ViewQuery#MAX_PAGE_ROWS} rows. It protects the range up to the key of the last. */
+    /** Like {@link #list(ViewQuery)}, for the first 1 to {@value ViewQuery#MAX_PAGE_ROWS} records, which must have at most that many rows. It protects the range that it has read. */
     <T> Map<String, T> list(ViewQuery<?> query, int limit);
 
     /** Like {@link #list(ViewQuery)}, but returns the rows, and so works for any entities. */
     <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query);
 
-    /** Like {@link #list(ViewQuery, int)}, but returns the rows. */
+    /** Like {@link #list(ViewQuery, int)}, but counts and returns the rows. */
     <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, int limit);
 
     /**

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -24,7 +25,11 @@ final class WriteSteps implements Writes {
     final List<TransactionStep> steps = new ArrayList<>(4);
     private final List<Pending<?>> replies = new ArrayList<>(4);
     private final TransactionClient client;
-    private boolean isClosed;
+    private final Thread owner = Thread.currentThread();
+    private volatile boolean isClosed;
+
+    /** Why a step is missing. The attempt must not commit without it, even if its function catches this. */
+    private volatile @Nullable RuntimeException failure;
 
     WriteSteps(TransactionClient client) {
         this.client = client;
@@ -60,24 +65,43 @@ final class WriteSteps implements Writes {
         return reply;
     }
 
-    static void requireRoom(int count, String kind) {
+    void requireRoom(int count, String kind) {
         if (count >= MAX_STEPS) {
-            throw new IllegalStateException("A transaction can have at most " + MAX_STEPS + " " + kind
-                    + ". Divide the work into several; see \"Large cascades\" in docs/guide/transactions.md.");
+            throw abort(new IllegalStateException("A transaction can have at most " + MAX_STEPS + " " + kind
+                    + ". Divide the work into several; see \"Large cascades\" in docs/guide/transactions.md."));
         }
     }
 
     void requireOpen() {
         if (isClosed) {
             throw new IllegalStateException("The function of this transaction has returned. Use tx only inside of it.");
+        } else if (!owner.equals(Thread.currentThread())) {
+            throw abort(new IllegalStateException("The transaction had no effect, because tx was used on the thread "
+                    + Thread.currentThread().getName()
+                    + ". Use it only on the thread of its function, and not in a parallel stream or a callback."));
         }
+    }
+
+    /** Prevents the commit of this attempt, and returns {@code cause}. */
+    RuntimeException abort(RuntimeException cause) {
+        failure = cause;
+        return cause;
     }
 
     /** Runs the function of the transaction, after which no step can be added. */
     <R> R collect(Supplier<R> function) {
         boolean wasInside = TransactionScope.set(true);
         try {
-            return function.get();
+            R result = function.get();
+            RuntimeException caught = failure;
+            if (caught != null) {
+                throw caught;
+            } else if (result instanceof CompletionStage || result instanceof scala.concurrent.Future) {
+                throw new IllegalStateException(
+                        "The transaction had no effect, because its function has returned a future, whose steps would miss the commit."
+                                + " Add all steps before the function returns, and use runAsync if the caller must not block.");
+            }
+            return result;
         } finally {
             TransactionScope.set(wasInside);
             isClosed = true;

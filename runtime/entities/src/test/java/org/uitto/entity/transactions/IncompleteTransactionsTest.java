@@ -1,0 +1,116 @@
+package org.uitto.entity.transactions;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.entity.transactions.TransactionCluster.TIMEOUT;
+import static org.uitto.entity.transactions.TransactionCluster.balanceOf;
+import static org.uitto.entity.transactions.TransactionCluster.failureOf;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityErasure;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.View;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.transactions.Account.Credit;
+import org.uitto.entity.transactions.Account.Deposit;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.ReplicationException;
+
+/** Functions that could commit only a part of their work. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class IncompleteTransactionsTest {
+    record Tagged(List<String> tags) implements KryoSerializable {
+        static final EntityTypeKey<RecordCommand<Tagged>> KEY = RecordBehavior.typeKey("Tagged");
+        static final View<Tagged, Done> BY_TAG = View.of(
+                KEY,
+                "by-tag",
+                1,
+                (id, tagged) ->
+                        tagged.tags().stream().map(tag -> View.row(Key.of(tag))).toList());
+    }
+
+    private final TransactionCluster cluster = new TransactionCluster("", "a");
+    private final EntityRef<Account.Command> anna = cluster.account("anna");
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private void assertAborts(Class<? extends Throwable> type, String message, Function<Transaction, Object> rest) {
+        Throwable failure = assertThrows(
+                type,
+                () -> cluster.transactions.run(tx -> {
+                    tx.tell(anna, new Credit(1));
+                    return rest.apply(tx);
+                }));
+        assertTrue(failure.toString().contains(message), failure.toString());
+        assertEquals(0, balanceOf(anna));
+    }
+
+    @Test
+    void aStepFromAnotherThreadOrAFutureAborts() {
+        assertAborts(
+                IllegalStateException.class,
+                "parallel stream",
+                tx -> failureOf(CompletableFuture.runAsync(() -> tx.tell(anna, new Credit(1)))));
+        assertAborts(IllegalStateException.class, "returned a future", tx -> new CompletableFuture<Done>());
+    }
+
+    @Test
+    void aFailedStepAbortsEvenIfTheFunctionCatchesIt() {
+        assertAborts(
+                ReplicationException.Rejected.class,
+                "read",
+                tx -> assertThrows(
+                        ReplicationException.Rejected.class,
+                        () -> tx.read(cluster.account("bert"), (ActorRef<Long> replyTo) -> new Deposit(1, replyTo))));
+        assertAborts(
+                IllegalStateException.class,
+                "at most 1000 writes",
+                tx -> assertThrows(IllegalStateException.class, () -> {
+                    for (int i = 0; i < Writes.MAX_STEPS; i++) {
+                        tx.tell(anna, new Credit(1));
+                    }
+                }));
+    }
+
+    @Test
+    void anErasureCannotBypassTheTransaction() {
+        assertAborts(
+                IllegalStateException.class,
+                "Erase the entity after",
+                tx -> EntityErasure.of(cluster.client).erase(Account.KEY, "carl", TIMEOUT));
+    }
+
+    @Test
+    void theLimitOfAListCountsRecords() {
+        ClusterSharding.get(cluster.nodes.system("a"))
+                .init(Entity.of(Tagged.KEY, context -> new RecordBehavior<Tagged>(context) {})
+                        .withViews(Tagged.BY_TAG));
+        var records = cluster.records(Tagged.KEY);
+        List.of("a", "b", "c").forEach(id -> records.create(id, new Tagged(List.of(id + 1, id + 2, id + 3))));
+
+        assertEquals(
+                List.of("a", "b"),
+                cluster.transactions.run(tx ->
+                        List.copyOf(tx.list(records.query(Tagged.BY_TAG), 2).keySet())));
+        assertEquals(
+                List.of("a", "b", "c"),
+                cluster.transactions.run(tx ->
+                        List.copyOf(tx.list(records.query(Tagged.BY_TAG), 4).keySet())));
+    }
+}

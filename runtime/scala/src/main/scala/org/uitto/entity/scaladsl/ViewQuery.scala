@@ -60,5 +60,5 @@ final class ViewQuery[Value] private[scaladsl] (val asJava: javadsl.ViewQuery[Va
 
   def source(implicit timeout: Timeout): Source[ViewRow[Value], NotUsed] = asJava.source(timeout.duration.toJava).asScala.map(rowOf)
 
-  private def rowOf(row: javadsl.ViewRow[Value]): ViewRow[Value] = ViewRow(row.entityId, row.key, row.value)
+  private[scaladsl] def rowOf(row: javadsl.ViewRow[Value]): ViewRow[Value] = ViewRow(row.entityId, row.key, row.value)
 }

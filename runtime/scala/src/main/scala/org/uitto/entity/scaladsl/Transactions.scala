@@ -1,0 +1,71 @@
+package org.uitto.entity.scaladsl
+
+import org.apache.pekko.Done
+import org.apache.pekko.actor.typed.{ActorRef, ActorSystem}
+import org.uitto.entity.{transactions => javadsl}
+import org.uitto.entity.records.RecordCommand
+import org.uitto.entity.transactions.Pending
+import scala.collection.immutable.{SeqMap, VectorMap}
+import scala.concurrent.{blocking, ExecutionContext, Future}
+import scala.concurrent.duration.FiniteDuration
+import scala.jdk.CollectionConverters._
+import scala.jdk.DurationConverters._
+import scala.jdk.FutureConverters._
+import scala.jdk.OptionConverters._
+
+/** Runs transactions across the entities of one shared log; [[org.uitto.entity.transactions.Transactions]] describes each method. Immutable. */
+final class Transactions private (val asJava: javadsl.Transactions) {
+  def withTimeout(limit: FiniteDuration): Transactions = new Transactions(asJava.withTimeout(limit.toJava))
+
+  def withIdempotencyKey(key: String, fingerprint: String): Transactions = new Transactions(asJava.withIdempotencyKey(key, fingerprint))
+
+  /** Commits commands, without blocking. */
+  def submit[Reply](function: Writes => Pending[Reply]): Future[Reply] = asJava.submit[Reply](tx => function(new Writes(tx))).asScala
+
+  /** Runs a function that reads and writes. It blocks, and calls the function again after a conflict. */
+  def run[R](function: Transaction => R): R = blocking(asJava.run[R](tx => function(new Transaction(tx))))
+
+  /** Calls `run` on a thread of `executor`, which it blocks. */
+  def runAsync[R](function: Transaction => R)(implicit executor: ExecutionContext): Future[R] =
+    asJava.runAsync[R](task => executor.execute(() => blocking(task.run())), tx => function(new Transaction(tx))).asScala
+}
+
+object Transactions {
+  def apply(system: ActorSystem[_]): Transactions = new Transactions(javadsl.Transactions.of(system))
+}
+
+/** Collects the writes of a transaction; see [[org.uitto.entity.transactions.Writes]]. */
+sealed class Writes private[scaladsl] (writes: javadsl.Writes) {
+  def write[Command, Reply](entity: EntityRef[Command])(command: ActorRef[Reply] => Command): Pending[Reply] =
+    writes.write[Command, Reply](EntityRefOps[Command](entity).asJava, command(_))
+
+  def tell[Command](entity: EntityRef[Command], command: Command): Pending[Done] = writes.tell(EntityRefOps[Command](entity).asJava, command)
+
+  def create[T](typeKey: EntityTypeKey[RecordCommand[T]], id: String, value: T): Pending[Done] = writes.create(typeKey, id, value)
+}
+
+/** One attempt of `Transactions.run`; see [[org.uitto.entity.transactions.Transaction]]. */
+final class Transaction private[scaladsl] (val asJava: javadsl.Transaction) extends Writes(asJava) {
+  def read[Command, Reply](entity: EntityRef[Command])(command: ActorRef[Reply] => Command): Reply =
+    asJava.read[Command, Reply](EntityRefOps[Command](entity).asJava, command(_))
+
+  def get[T](typeKey: EntityTypeKey[RecordCommand[T]], id: String): Option[T] = asJava.get(typeKey, id).toScala
+
+  def find[T](unique: Unique[T], key: Key): Option[T] = asJava.find(unique, key).toScala
+
+  def list[T](query: ViewQuery[_]): SeqMap[String, T] = VectorMap.from(asJava.list[T](query.asJava).asScala)
+
+  def list[T](query: ViewQuery[_], limit: Int): SeqMap[String, T] = VectorMap.from(asJava.list[T](query.asJava, limit).asScala)
+
+  def rows[Value](query: ViewQuery[Value]): Seq[ViewRow[Value]] = asJava.rows(query.asJava).asScala.toVector.map(query.rowOf)
+
+  def rows[Value](query: ViewQuery[Value], limit: Int): Seq[ViewRow[Value]] = asJava.rows(query.asJava, limit).asScala.toVector.map(query.rowOf)
+
+  def all[T](typeKey: EntityTypeKey[RecordCommand[T]]): SeqMap[String, T] = VectorMap.from(asJava.all(typeKey).asScala)
+
+  def update[T](typeKey: EntityTypeKey[RecordCommand[T]], id: String)(change: T => T): Option[T] = asJava.update[T](typeKey, id, change(_)).toScala
+
+  def put[T](typeKey: EntityTypeKey[RecordCommand[T]], id: String, value: T): Unit = asJava.put(typeKey, id, value)
+
+  def delete[T](typeKey: EntityTypeKey[RecordCommand[T]], id: String): Boolean = asJava.delete(typeKey, id)
+}

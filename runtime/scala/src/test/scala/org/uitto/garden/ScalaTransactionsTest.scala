@@ -1,0 +1,81 @@
+package org.uitto.garden
+
+import com.typesafe.config.ConfigFactory
+import java.nio.file.Path
+import org.apache.pekko.actor.typed.{ActorRef, ActorSystem}
+import org.apache.pekko.actor.typed.scaladsl.Behaviors
+import org.apache.pekko.pattern.StatusReply
+import org.apache.pekko.persistence.typed.PersistenceId
+import org.junit.jupiter.api.Assertions.{assertEquals, assertThrows}
+import org.junit.jupiter.api.Test
+import org.junit.jupiter.api.io.TempDir
+import org.uitto.entity.records.{RecordBehavior, RecordCommand}
+import org.uitto.entity.scaladsl.{ClusterSharding, Entity, EntityContext, EntityTypeKey, Key, Transactions, View}
+import org.uitto.internal.testing.OneNode
+import org.uitto.kryo.KryoSerializable
+import org.uitto.reach.internal.PortAllocator
+import org.uitto.replicated.ReplicationException
+import org.uitto.replicated.scaladsl.{Effect, EventSourcedBehavior}
+import scala.concurrent.{Await, ExecutionContext, Future}
+import scala.concurrent.duration._
+
+object Barn {
+  sealed trait Command extends KryoSerializable
+  final case class Add(sacks: Int, replyTo: ActorRef[StatusReply[Int]]) extends Command
+  final case class Count(replyTo: ActorRef[Int]) extends Command
+  final case class Added(sacks: Int) extends KryoSerializable
+  final case class Stock(sacks: Int) extends KryoSerializable
+
+  val TypeKey: EntityTypeKey[Command] = EntityTypeKey[Command]("Barn")
+
+  def apply(id: String): EventSourcedBehavior[Command, Added, Stock] = EventSourcedBehavior[Command, Added, Stock](
+    PersistenceId(TypeKey.name, id),
+    Stock(0),
+    {
+      case (stock, Add(sacks, replyTo)) if stock.sacks + sacks < 0 => Effect.reply(replyTo)(StatusReply.error("Too few"))
+      case (_, Add(sacks, replyTo)) => Effect.persist[Added, Stock](Added(sacks)).thenReply(replyTo)(stock => StatusReply.success(stock.sacks))
+      case (stock, Count(replyTo))  => Effect.reply(replyTo)(stock.sacks)
+    },
+    (stock, added) => Stock(stock.sacks + added.sacks))
+
+  final case class Note(barn: String, sacks: Int) extends KryoSerializable
+  final class Notes(context: EntityContext[RecordCommand[Note]]) extends RecordBehavior[Note](context)
+
+  val NoteKey: EntityTypeKey[RecordCommand[Note]] = RecordBehavior.typeKey[Note]("Note")
+  val NotesByBarn = View[Note, org.apache.pekko.Done](NoteKey, "by-barn", 1)((_, note) => Some(View.row(Key(note.barn))))
+}
+
+class ScalaTransactionsTest {
+  private def await[T](future: Future[T]): T = Await.result(future, 60.seconds)
+
+  @Test
+  def commitsCommandsAndRecords(@TempDir folder: Path): Unit = {
+    val settings = ConfigFactory.parseString("uitto { raft.bootstrap-delay = off, proxy.give-up-after = 60 s, entities.shared-log = main }")
+    val system = ActorSystem[Any](Behaviors.empty, "barns", settings.withFallback(OneNode.settings(folder, PortAllocator.next())))
+    try {
+      val sharding = ClusterSharding(system)
+      sharding.init(Entity(Barn.TypeKey)(context => Barn(context.entityId)))
+      sharding.init(Entity(Barn.NoteKey)(context => new Barn.Notes(context)).withViews(Barn.NotesByBarn))
+      val north = sharding.entityRefFor(Barn.TypeKey, "north")
+      val south = sharding.entityRefFor(Barn.TypeKey, "south")
+      val transactions = Transactions(system)
+      def move(sacks: Int) = transactions.submit { tx =>
+        tx.write(south)(Barn.Add(sacks, _))
+        tx.write(north)(Barn.Add(-sacks, _))
+      }
+
+      await(transactions.submit(_.write(north)(Barn.Add(5, _))))
+      assertEquals(2, await(move(3)).getValue)
+      assertThrows(classOf[ReplicationException.Refused], () => await(move(3)))
+      for (_ <- 1 to 2) transactions.withIdempotencyKey("count", "south").run { tx =>
+        tx.put(Barn.NoteKey, "1", Barn.Note("south", tx.get(Barn.NoteKey, "1").fold(0)(_.sacks) + tx.read(south)(Barn.Count(_))))
+      }
+
+      val notes = transactions.runAsync(_.list[Barn.Note](sharding.query(Barn.NotesByBarn).prefix("south")))(ExecutionContext.global)
+      assertEquals(Map("1" -> Barn.Note("south", 3)), await(notes))
+    } finally {
+      system.terminate()
+      await(system.whenTerminated)
+    }
+  }
+}

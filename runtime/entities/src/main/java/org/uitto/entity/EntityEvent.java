@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.internal.schema.SerializedFromField;
 import org.uitto.replicated.NumberedEvent;
@@ -172,10 +171,9 @@ public sealed interface EntityEvent extends KryoSerializable {
     /**
      * Adds a part of the entities that a move copies to its new group. It belongs to no entity, and no stream or history has it.
      *
-     * @hidden
+     * @param chunk in a form that only Uitto reads
      */
-    @InternalApi
-    record ChunkCopied(long moveId, MoveCommand.Chunk chunk) implements EntityEvent {
+    record ChunkCopied(long moveId, Object chunk) implements EntityEvent {
         @Override
         public String entityId() {
             return "";

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.routing.MoveDetails;
 import org.uitto.kryo.KryoSerializable;
 
 /**
@@ -26,19 +27,8 @@ public record Split(
         int endSlice,
         Phase phase,
         Map<String, String> members,
-        @Nullable Move move)
+        @Nullable MoveDetails move)
         implements KryoSerializable {
-    /**
-     * The details of a split of all slices, which changes the place of a type; protocol version 7. See {@code docs/internals/mechanisms/moving.md}.
-     *
-     * @param id distinguishes it from a move with the same number in a history that a restore has ended; never 0
-     * @param log the group of the shared log that has the new group as a part; empty for a group of its own
-     * @param sizeBytes the estimated size of the entities
-     * @param release that of the application, which all nodes must run
-     * @param refusal why it was cancelled; empty otherwise
-     */
-    public record Move(long id, String log, long sizeBytes, long release, String refusal) {}
-
     /** The progress of a split, in order. */
     public enum Phase {
         /** The new group is bootstrapping. */
@@ -69,7 +59,7 @@ public record Split(
 
     /** Returns the shared log that a move places the new group in. */
     public Optional<String> log() {
-        return Optional.ofNullable(move).map(Move::log).filter(log -> !log.isEmpty());
+        return Optional.ofNullable(move).map(MoveDetails::log).filter(log -> !log.isEmpty());
     }
 
     /** Returns whether it is a move whose entities may have left the parent, and are not known to be complete in the new group. */
@@ -91,7 +81,7 @@ public record Split(
                 endSlice,
                 Phase.CANCELLED,
                 Map.of(),
-                move == null ? null : new Move(move.id, move.log, move.sizeBytes, move.release, reason));
+                move == null ? null : new MoveDetails(move.id(), move.log(), move.sizeBytes(), move.release(), reason));
     }
 
     /** Returns whether the split is neither done nor cancelled. */
@@ -126,7 +116,7 @@ public record Split(
         return isNextPhase
                 && next.equals(
                         next.move != null && next.phase == Phase.CANCELLED
-                                ? cancelled(next.move.refusal)
+                                ? cancelled(next.move.refusal())
                                 : in(next.phase));
     }
 }

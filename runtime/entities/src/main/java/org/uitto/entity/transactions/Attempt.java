@@ -248,7 +248,11 @@ final class Attempt implements Transaction {
             writes.add(
                     type,
                     id,
-                    new RecordCommand.Replace<>(RecordCommand.Replace.ANY_VERSION, received, value, client.noReplyTo()),
+                    new RecordCommand.Replace<>(
+                            RecordCommand.Replace.ANY_VERSION,
+                            received,
+                            client.results.copy(value),
+                            client.noReplyTo()),
                     true);
             onWritten(type, id, Optional.of(value));
             return value;

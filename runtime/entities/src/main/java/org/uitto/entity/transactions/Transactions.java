@@ -27,7 +27,7 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
  * });
  * }</pre>
  *
- * <p>A call fails with a {@link ReplicationException}, with what its function has thrown, or with an {@link IllegalStateException} for a wrong use.
+ * <p>A call fails with a {@link org.uitto.replicated.ReplicationException}, with what its function has thrown, or with an {@link IllegalStateException} for a wrong use.
  */
 public final class Transactions {
     private static final int MAX_KEY_LENGTH = 255;
@@ -77,7 +77,7 @@ public final class Transactions {
      * result, which must be serializable, and its function is not called. A transaction that fails without an effect stores no key.
      *
      * @param idempotencyKey 1 to 255 characters, which no other transaction of the cluster has
-     * @param requestFingerprint text that is equal only for repeats, such as the path and body of a request. Another causes {@link ReplicationException.IdempotencyKeyReused}
+     * @param requestFingerprint text that is equal only for repeats, such as the path and body of a request. Another causes {@link org.uitto.replicated.ReplicationException.IdempotencyKeyReused}
      */
     public Transactions withIdempotencyKey(String idempotencyKey, String requestFingerprint) {
         if (idempotencyKey.isEmpty() || idempotencyKey.length() > MAX_KEY_LENGTH) {
@@ -128,7 +128,7 @@ public final class Transactions {
      * Runs a function that reads and writes, commits its writes, and returns its result. It blocks, so do not call it in an actor or a handler.
      *
      * @param function runs again if something that it has read has changed, so it must have no side effects. Its exception is thrown only if its reads still hold
-     * @throws ReplicationException.Conflict if that happens until the timeout
+     * @throws org.uitto.replicated.ReplicationException.Conflict if that happens until the timeout
      */
     public <R> R run(Function<Transaction, R> function) {
         requireNotNested();

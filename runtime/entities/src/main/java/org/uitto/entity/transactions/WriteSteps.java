@@ -52,7 +52,8 @@ final class WriteSteps implements Writes {
                 type,
                 id,
                 new RecordCommand.Create<>(
-                        Objects.requireNonNull(value, "The record to create is null"), client.noReplyTo()),
+                        client.results.copy(Objects.requireNonNull(value, "The record to create is null")),
+                        client.noReplyTo()),
                 true);
     }
 

@@ -7,6 +7,7 @@ import static org.uitto.entity.transactions.TransactionCluster.TIMEOUT;
 import static org.uitto.entity.transactions.TransactionCluster.balanceOf;
 import static org.uitto.entity.transactions.TransactionCluster.failureOf;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -94,6 +95,29 @@ class IncompleteTransactionsTest {
                 IllegalStateException.class,
                 "Erase the entity after",
                 tx -> EntityErasure.of(cluster.client).erase(Account.KEY, "carl", TIMEOUT));
+    }
+
+    @Test
+    void aRecordIsStoredAsItWasAtItsStep() {
+        EntityTypeKey<RecordCommand<Tagged>> key = RecordBehavior.typeKey("Reused");
+        ClusterSharding.get(cluster.nodes.system("a"))
+                .init(Entity.of(key, context -> new RecordBehavior<Tagged>(context) {}));
+        var records = cluster.records(key);
+        records.create("b", new Tagged(List.of()));
+        List<String> tags = new ArrayList<>();
+
+        cluster.transactions.run(tx -> {
+            for (String id : List.of("a", "b", "c")) {
+                tags.clear();
+                tags.add(id);
+                tx.put(key, id, new Tagged(tags));
+            }
+            return Done.done();
+        });
+
+        for (String id : List.of("a", "b", "c")) {
+            assertEquals(List.of(id), records.get(id).orElseThrow().tags());
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
 import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.MoveDetails;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.release.ReleaseId;
@@ -67,7 +68,7 @@ public final class MoveAdmission {
                 key.group(), replyTo -> new SplitCommand.UpdateSplit<>(split.cancelled(reason), replyTo), TIMEOUT);
     }
 
-    private Optional<String> obstacle(Split.Move move) {
+    private Optional<String> obstacle(MoveDetails move) {
         ActorSystem<?> system = node.system();
         if (move.release() != ReleaseId.of(system)) {
             return Optional.of(

@@ -174,7 +174,7 @@ public final class MoveHandler {
             EntityTable entities, EntityEvent.ChunkCopied event, Function<MovePage, EntityTable> addPage) {
         SplitState state = entities.splitState();
         CopyState before = Objects.requireNonNull(state.copy());
-        MoveCommand.Chunk chunk = event.chunk();
+        MoveCommand.Chunk chunk = (MoveCommand.Chunk) event.chunk();
         ByteString bytes = before.partial().take(chunk.offset()).concat(ByteString.fromArrayUnsafe(chunk.bytes()));
         if (!chunk.endsPage()) {
             return entities.withSplitState(

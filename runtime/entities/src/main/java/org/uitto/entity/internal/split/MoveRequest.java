@@ -16,6 +16,7 @@ import org.uitto.entity.Split;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.MoveCommand;
+import org.uitto.entity.internal.routing.MoveDetails;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.Consistency;
@@ -169,7 +170,7 @@ public final class MoveRequest {
     }
 
     private Split splitFor(GroupLayout layout, Map<String, String> voters, MoveCommand.Size size) {
-        Split.Move move = new Split.Move(
+        MoveDetails move = new MoveDetails(
                 Platform.of(node.system()).randomLong() | 1, log.orElse(""), size.sizeBytes(), size.release(), "");
         return new Split(
                 layout.nextNumber(), layout.ownerOf(0), 0, EntityTypeKey.SLICES, Split.Phase.PLANNED, voters, move);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.uitto.entity.Split;
 import org.uitto.entity.Split.Phase;
+import org.uitto.entity.internal.routing.MoveDetails;
 import org.uitto.kryo.KryoLimits;
 
 /**
@@ -44,7 +45,7 @@ public final class SplitSerializer extends ImmutableSerializer<Split> {
             output.writeString(node);
             output.writeString(address);
         });
-        Split.Move move = split.move();
+        MoveDetails move = split.move();
         if (move != null) {
             output.writeLong(move.id());
             output.writeString(move.log());
@@ -69,9 +70,9 @@ public final class SplitSerializer extends ImmutableSerializer<Split> {
         for (int left = limits.readCount(input, 2); left > 0; left--) {
             members.put(String.valueOf(input.readString()), String.valueOf(input.readString()));
         }
-        Split.Move move = phase == flagged
+        MoveDetails move = phase == flagged
                 ? null
-                : new Split.Move(
+                : new MoveDetails(
                         input.readLong(),
                         String.valueOf(input.readString()),
                         input.readLong(),

@@ -25,6 +25,16 @@ public final class ResultCodec {
         return codec;
     }
 
+    /** Returns a deep copy, or else {@code value}, which the leader then rejects with the reason. */
+    @SuppressWarnings("unchecked") // It is read as its own class.
+    public synchronized <T> T copy(T value) {
+        try {
+            return (T) codec().readReply(ByteString.fromArrayUnsafe(codec().writeReply(value, LIMIT)));
+        } catch (CodecException | RoundTripCheck.RoundTripException e) {
+            return value;
+        }
+    }
+
     public synchronized byte[] write(Object result) {
         try {
             return codec().writeReply(result, LIMIT);

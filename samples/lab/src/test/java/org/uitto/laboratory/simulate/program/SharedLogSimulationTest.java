@@ -73,7 +73,7 @@ class SharedLogSimulationTest {
     @Tag("thorough")
     @Test
     void aReadWaitsForReplicasThatAreStarting() {
-        assertChoices(run(ClusterPreset.SHARED_RELEASES, 9), "RELEASE: TYPE WITHHELD");
+        assertChoices(run(ClusterPreset.SHARED_RELEASES, 9, 23), "RELEASE: LATE INIT");
     }
 
     @Tag("thorough")

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.routing.MoveDetails;
+import org.uitto.entity.internal.storage.MoveDetails;
 import org.uitto.kryo.KryoSerializable;
 
 /**

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.uitto.entity.Split;
 import org.uitto.entity.Split.Phase;
-import org.uitto.entity.internal.routing.MoveDetails;
 import org.uitto.kryo.KryoLimits;
 
 /**

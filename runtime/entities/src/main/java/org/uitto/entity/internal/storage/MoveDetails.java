@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.routing;
+package org.uitto.entity.internal.storage;
 
 /**
  * The details of a split of all slices, which changes the place of a type; protocol version 7. See {@code docs/internals/mechanisms/moving.md}.

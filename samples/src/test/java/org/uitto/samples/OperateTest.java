@@ -96,6 +96,7 @@ class OperateTest {
                         "export",
                         "members",
                         "split",
+                        "move",
                         "balance",
                         "nodes",
                         "upgrade",

@@ -103,7 +103,7 @@ public final class Sequence {
         // On the executor, so that it is never a part of the caller's transaction.
         return calls.run(call -> completedFuture(lowest)
                 .thenComposeAsync(
-                        from -> ref.<Long>ask(replyTo -> new Reserve(from, replyTo), calls.options.timeout()),
+                        from -> call.onExecutor(ref.<Long>ask(replyTo -> new Reserve(from, replyTo), calls.options.timeout())),
                         calls.options.executor()));
     }
 }

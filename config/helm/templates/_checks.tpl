@@ -16,6 +16,9 @@
 {{- with get .Release $key }}
 {{- fail (printf "The charts %s and %s would share the StatefulSet %s and its volumes. Set another fullnameOverride for the one that you are adding, and leave the name of one that is already installed." . $.Chart.Name (include "uitto.name" $)) }}
 {{- end }}
+{{- with or (get .Release (printf "%s-retire" $key)) (get .Release (trimSuffix "-retire" $key)) }}
+{{- fail (printf "The charts %s and %s would share a ConfigMap, because the name of one is that of the other with -retire. Set another fullnameOverride for the one that you are adding." . $.Chart.Name) }}
+{{- end }}
 {{- $_ := set .Release $key .Chart.Name }}
 
 {{- if hasKey (default dict .Values.podLabels) "app" }}

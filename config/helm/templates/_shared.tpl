@@ -110,7 +110,7 @@ enableServiceLinks: {{ default false .Values.enableServiceLinks }}
 priorityClassName: {{ toJson . }}
 {{- end }}
 volumes:
-  - { name: settings, configMap: { name: {{ include "uitto.name" . }}{{ if .isJob }}-retire{{ end }} } }
+  - { name: settings, configMap: { name: "{{ include "uitto.name" . }}{{ if .isJob }}-retire{{ end }}" } }
   {{- with .Values.tlsSecret }}
   - { name: tls, secret: { secretName: {{ toJson . }}{{ if $.isJob }}, optional: true{{ end }} } }
   {{- end }}

@@ -5,14 +5,14 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
 data:
   {{- include "uitto.files" . | nindent 2 }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -23,10 +23,10 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
   annotations: { uitto.org/replicas: "{{ .Values.replicas }}" }
 spec:
-  serviceName: {{ $name }}
+  serviceName: {{ quote $name }}
   replicas: {{ .Values.replicas }}
   podManagementPolicy: Parallel
   selector:
@@ -105,7 +105,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ $name }}
+  name: {{ quote $name }}
 spec:
   maxUnavailable: 1
   selector:

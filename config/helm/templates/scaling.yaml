@@ -37,7 +37,7 @@ spec:
     {{- end }}
     spec:
       {{- include "uitto.pod" $job | nindent 6 }}
-        - { name: deployed, configMap: { name: {{ $name }}, optional: true } }
+        - { name: deployed, configMap: { name: {{ quote $name }}, optional: true } }
       serviceAccountName: {{ default .Values.serviceAccountName .Values.cli.serviceAccountName | toJson }}
       restartPolicy: Never
       containers:
@@ -73,7 +73,7 @@ spec:
         apiVersions: [v1]
         operations: [UPDATE]
         resources: [statefulsets/scale]
-        resourceNames: [{{ $name }}]
+        resourceNames: [{{ quote $name }}]
   validations:
     - expression: "!has(object.spec) || !has(object.spec.replicas) || object.spec.replicas in [0, {{ .Values.replicas }}]"
       message: Stopping nodes that are not retired can lose the quorum. Use "helm upgrade --set replicas=N" instead.

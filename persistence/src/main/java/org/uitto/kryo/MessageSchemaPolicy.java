@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import org.apache.pekko.ConfigurationException;
 
 /**
- * Decides whether remote messages include the schemas of their classes. Release 0.1 cannot read such messages, so by
+ * Decides whether remote messages include the schemas of their classes. Uitto 0.1 cannot read such messages, so by
  * default they are included only after an operator has upgraded the protocol version. Thread-safe.
  */
 final class MessageSchemaPolicy {

@@ -48,7 +48,7 @@ public record Configuration(
 
     private static final int LAYOUT = 2;
 
-    /** Release 0.1 rejects this layout, which keeps it out of a group that has upgraded. */
+    /** Uitto 0.1 rejects this layout, which keeps it out of a group that has upgraded. */
     private static final int LAYOUT_WITH_VERSION = 3;
 
     private static final int MAX_VERSION = 255;

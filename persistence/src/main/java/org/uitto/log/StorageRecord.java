@@ -70,7 +70,7 @@ public record StorageRecord(
 
     /**
      * Returns a copy that ignores all messages from {@code storages}, because the group continues without them. They
-     * are recorded among the peers, under reserved names, so that release 0.1 preserves them.
+     * are recorded among the peers, under reserved names, so that Uitto 0.1 preserves them.
      */
     public StorageRecord withLost(Collection<StorageId> storages) {
         return withMark(LOST, storages);

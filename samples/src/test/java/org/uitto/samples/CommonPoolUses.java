@@ -86,7 +86,8 @@ final class CommonPoolUses extends BasicInterpreter {
         } else if (usesStage) {
             boolean isSafe = takesExecutor
                     || WITHOUT_CALLBACK.contains(call.name)
-                    || call.owner.endsWith("/internal/CompletionStageConverter") || name.equals("org/uitto/entity/records/RecordCall.onExecutor");
+                    || call.owner.endsWith("/internal/CompletionStageConverter")
+                    || name.equals("org/uitto/entity/records/RecordCall.onExecutor");
             reportIf(!isSafe, at, call.name + " is called with a stage from Pekko");
         }
 

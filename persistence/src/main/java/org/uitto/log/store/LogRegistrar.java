@@ -153,7 +153,7 @@ public final class LogRegistrar implements KryoRegistrar {
                 List.of(Admission.NEWCOMER, Admission.BY_THE_LOG, Admission.FIRST);
 
         /**
-         * A reserved peer name under which the group identity is stored. Release 0.1 preserves it as the storage of an
+         * A reserved peer name under which the group identity is stored. Uitto 0.1 preserves it as the storage of an
          * unknown peer, so a node can be rolled back to that release.
          */
         private static final NodeId GROUP = new NodeId("0.identity.of.the.group");

@@ -6,7 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A varint that carries a second, small number in its padding, for compatibility with release 0.1. It is written with
+ * A varint that carries a second, small number in its padding, for compatibility with Uitto 0.1. It is written with
  * {@code note} more bytes than it needs, and {@link Input#readVarLong} reads just the value.
  *
  * @param value 0 or more

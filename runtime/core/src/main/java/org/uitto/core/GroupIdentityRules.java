@@ -13,7 +13,7 @@ import org.uitto.log.NodeId;
  * knows such an entry to be committed, at the latest when it compacts its log, so no node adopts an identity that was
  * never committed.
  *
- * <p>A group created by release 0.1 has no identity. It gets one from the first newer leader that can be sure of that:
+ * <p>A group created by Uitto 0.1 has no identity. It gets one from the first newer leader that can be sure of that:
  * one whose log was never compacted, or one to which all members have reported that they know of none.
  *
  * @param node the view of this node

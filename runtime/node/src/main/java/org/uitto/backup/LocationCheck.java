@@ -30,7 +30,7 @@ final class LocationCheck {
     /** With a point's number, the name of the object by which an operator accepts the loss of the points up to that one. */
     private static final String RESUME = "resume-after-";
 
-    /** How long a rolling restart may take to change the location on all nodes. */
+    /** The time that a rolling restart may take to change the location on all nodes. */
     private static final Duration MAX_CHANGE = Duration.ofHours(1);
 
     /** A restore point of a location. */

@@ -63,7 +63,7 @@ record MovedTypes(Map<String, Layout> layouts) {
         }
     }
 
-    /** Throws unless each type that has moved was at rest in the same place in {@code before}. */
+    /** Throws unless each type that has moved had completed its move to the same place in {@code before}. */
     void requireUnchanged(MovedTypes before) throws UnusableBackupException {
         for (Map.Entry<String, Layout> type : layouts.entrySet()) {
             Layout earlier = before.layouts.get(type.getKey());

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Receives the batches in which release 0.3 sends the messages of many groups. Later releases send none. One instance
+ * Receives the batches in which Uitto 0.3 sends the messages of many groups. Later releases send none. One instance
  * per actor system. Thread-safe.
  *
  * <p>A batch goes to a {@link BatchReceiver}. Artery caches a failed resolution of a path, so no sender may know a

@@ -121,7 +121,7 @@ public record GroupStatus(
                 false);
     }
 
-    /** Creates the status of a node of release 0.1. */
+    /** Creates the status of a node of Uitto 0.1. */
     public GroupStatus(
             GroupId group,
             NodeId node,

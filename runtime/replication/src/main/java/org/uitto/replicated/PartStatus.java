@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param problem why the type is suspended or has failed, and what to do
  */
 public record PartStatus(String group, State state, Optional<String> problem) {
-    /** How a node runs a type. */
+    /** The state of a type on a node. */
     public enum State {
         /** The node is to run the type in this log, which has not added it yet. */
         PLANNED,

@@ -138,6 +138,12 @@ class ChartTemplateTest {
     }
 
     @Test
+    void aNameThatIsAKeywordOfYamlStaysText() throws Exception {
+        JsonNode objects = render("{ image: x, fullnameOverride: \"null\" }");
+        objects.findValues("name").forEach(name -> assertTrue(name.isTextual(), objects::toString));
+    }
+
+    @Test
     void aSecondChartOfAParentNeedsANameAndLeavesTheFirstAsItIs() throws Exception {
         Path parent = folder.resolve("parent");
         Files.createDirectories(parent.resolve("charts"));
@@ -160,6 +166,11 @@ class ChartTemplateTest {
         String error = new String(unnamed.getErrorStream().readAllBytes(), UTF_8);
         assertTrue(error.contains("would share the StatefulSet shop"), error);
         assertNotEquals(0, unnamed.waitFor());
+
+        Process suffixed = helm("{ orders: { image: a }, shipping: { image: b, fullnameOverride: shop-retire } }");
+        error = new String(suffixed.getErrorStream().readAllBytes(), UTF_8);
+        assertTrue(error.contains("would share a ConfigMap"), error);
+        assertNotEquals(0, suffixed.waitFor());
     }
 
     @Test

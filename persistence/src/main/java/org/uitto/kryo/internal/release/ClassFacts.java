@@ -22,7 +22,7 @@ public final class ClassFacts {
         MIGRATION_INPUT,
         /** The id of an enum, a name that it has reused, and the constant that had this name before. */
         REUSED_CONSTANT,
-        /** The id of an enum, and a constant of release 0.5 or earlier that was read while its name was not reused. */
+        /** The id of an enum, and a constant of Uitto 0.5 or earlier that was read while its name was not reused. */
         UNIQUE_CONSTANT,
         /** The id of a class, a field that was added to it, and the fields that it had before. */
         ADDED_FIELD,

@@ -55,7 +55,7 @@ public final class ClassVersions {
     private final Set<Reading> rolledBack = ConcurrentHashMap.newKeySet();
     private final Set<Reading> readings = new CopyOnWriteArraySet<>();
 
-    /** The readings that release 0.4 has already ignored. Their values stay readable, but are not rewritten. */
+    /** The readings that Uitto 0.4 has already ignored. Their values stay readable, but are not rewritten. */
     private final Set<Reading> ignored = new CopyOnWriteArraySet<>();
 
     /** The manifests of other serializers that a release has migrated to a higher version, and the {@linkplain #keyOf properties} that this changed. */
@@ -444,7 +444,7 @@ public final class ClassVersions {
         return output.toBytes();
     }
 
-    /** Writes {@linkplain ClassFacts#all facts} like manifests, which release 0.5 keeps without using them. */
+    /** Writes {@linkplain ClassFacts#all facts} like manifests, which Uitto 0.5 keeps without using them. */
     public static byte[] toBytes(List<String> facts) {
         Output output = new Output(64, -1);
         for (String fact : facts) {

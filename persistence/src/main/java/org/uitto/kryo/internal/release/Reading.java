@@ -21,7 +21,7 @@ import org.uitto.kryo.internal.schema.FieldSchema;
  */
 public record Reading(
         ClassSchema written, ClassSchema reader, Set<String> inputs, Set<String> outputs, Set<String> oldSchemas) {
-    /** Starts the key of a schema. No field has such a name, so release 0.5 ignores these keys among the outputs. */
+    /** Starts the key of a schema. No field has such a name, so Uitto 0.5 ignores these keys among the outputs. */
     private static final String KEY_PREFIX = "#";
 
     /** Returns the reading by a version of which only the schema is known. */

@@ -1,4 +1,4 @@
-/** What the releases of an application have done to its classes; see {@code docs/internals/mechanisms/releases.md}. */
+/** The changes that the releases of an application have made to its classes; see {@code docs/internals/mechanisms/releases.md}. */
 @NullMarked
 package org.uitto.kryo.internal.release;
 

@@ -80,7 +80,7 @@ final class StatusJson {
                 .put("peers", group.peers().stream().map(StatusJson::peer).toList());
     }
 
-    /** Returns the wording of release 0.2, which scripts may compare. */
+    /** Returns the wording of Uitto 0.2, which scripts may compare. */
     private static String jsonValue(Connections connections) {
         if (connections.authenticated()) {
             return connections.text();

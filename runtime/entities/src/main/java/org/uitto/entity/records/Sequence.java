@@ -22,7 +22,7 @@ public final class Sequence {
     /** The number of ids that one write reserves. */
     public static final int BLOCK_SIZE = 100;
 
-    /** How many numbers each restore or recovery skips, because they may have been given out. */
+    /** The count of numbers that each restore or recovery skips, because they may have been given out. */
     public static final long SKIPPED_BY_RESTORE = 100_000_000;
 
     /** The name of the entity type that stores all sequences. */
@@ -103,7 +103,8 @@ public final class Sequence {
         // On the executor, so that it is never a part of the caller's transaction.
         return calls.run(call -> completedFuture(lowest)
                 .thenComposeAsync(
-                        from -> call.onExecutor(ref.<Long>ask(replyTo -> new Reserve(from, replyTo), calls.options.timeout())),
+                        from -> call.onExecutor(
+                                ref.<Long>ask(replyTo -> new Reserve(from, replyTo), calls.options.timeout())),
                         calls.options.executor()));
     }
 }

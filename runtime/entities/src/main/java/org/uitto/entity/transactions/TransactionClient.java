@@ -23,7 +23,7 @@ import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.idempotency.ResultCodec;
 
-/** What the transactions of one process share. Thread-safe. */
+/** The shared state of the transactions of one process. Thread-safe. */
 final class TransactionClient implements Extension {
     static final ExtensionId<TransactionClient> ID = new ExtensionId<>() {
         @Override

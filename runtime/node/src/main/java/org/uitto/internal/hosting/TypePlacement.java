@@ -263,7 +263,7 @@ public final class TypePlacement {
             environment
                     .log()
                     .warn(
-                            "Cannot record in the journal that {} is in a shared log, so release 0.6 would start it empty. The next start tries again: {}",
+                            "Cannot record in the journal that {} is in a shared log, so Uitto 0.6 would start it empty. The next start tries again: {}",
                             part,
                             failure.getMessage());
             return null;

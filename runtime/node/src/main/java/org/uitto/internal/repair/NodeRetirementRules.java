@@ -71,7 +71,7 @@ final class NodeRetirementRules {
                 .anyMatch(group -> SliceOwners.typeOf(group.value()).isPresent() || SharedLog.mayBeLog(group));
     }
 
-    /** Returns whether a retiring node has yet to delete data. One of release 0.5 keeps that of its single actors. */
+    /** Returns whether a retiring node has yet to delete data. One of Uitto 0.5 keeps that of its single actors. */
     static boolean isDeleting(NodeCensus node) {
         boolean keepsActors = node.replicas().stream().anyMatch(replica -> replica.version() <= ProtocolVersion.FIFTH);
         return keepsActors

@@ -53,7 +53,7 @@ final class ForeignGroupFilter {
     static Origin originOfLostNode(PeerEnvelope envelope) {
         boolean isHelloRequest = envelope.message() instanceof PeerMessage.Hello
                 && envelope.senderInfo().kind()
-                        != SenderGroupAndVersion.Kind.UNAWARE; // Release 0.1 would exchange hellos endlessly.
+                        != SenderGroupAndVersion.Kind.UNAWARE; // Uitto 0.1 would exchange hellos endlessly.
         return isHelloRequest || !isHelloOrReply(envelope.message()) ? Origin.UNDECLARED : Origin.FOREIGN;
     }
 

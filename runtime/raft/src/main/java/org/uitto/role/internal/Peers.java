@@ -170,7 +170,7 @@ final class Peers {
     }
 
     /**
-     * Asks other nodes whether the group exists. The query is a notice without an identity, which release 0.1 can read
+     * Asks other nodes whether the group exists. The query is a notice without an identity, which Uitto 0.1 can read
      * too.
      */
     void discover() {

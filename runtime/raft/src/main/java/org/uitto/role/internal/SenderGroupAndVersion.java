@@ -14,7 +14,7 @@ import org.uitto.log.ProtocolVersion;
 public record SenderGroupAndVersion(Kind kind, Optional<GroupIdentity> group, int version) {
     /** The amount of information that a message has about its sender's group. */
     public enum Kind {
-        /** None: the sender runs release 0.1, which identifies groups by name only. */
+        /** None: the sender runs Uitto 0.1, which identifies groups by name only. */
         UNAWARE,
         /** None yet: the sender does not know whether the receiver supports group identities. */
         SILENT,
@@ -25,11 +25,11 @@ public record SenderGroupAndVersion(Kind kind, Optional<GroupIdentity> group, in
     /** The value of an undeclared version. */
     public static final int UNKNOWN_VERSION = 0;
 
-    /** The info of a message from release 0.1. */
+    /** The info of a message from Uitto 0.1. */
     public static final SenderGroupAndVersion UNAWARE =
             new SenderGroupAndVersion(Kind.UNAWARE, Optional.empty(), ProtocolVersion.FIRST);
 
-    /** The info for a receiver that may run release 0.1. */
+    /** The info for a receiver that may run Uitto 0.1. */
     public static final SenderGroupAndVersion SILENT =
             new SenderGroupAndVersion(Kind.SILENT, Optional.empty(), UNKNOWN_VERSION);
 

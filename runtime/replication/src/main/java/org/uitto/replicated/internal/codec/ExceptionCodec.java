@@ -37,7 +37,7 @@ import org.uitto.kryo.internal.schema.FieldSchema;
  *
  * <p>Layout: the class name, the message, the optional cause, the count of fields, and for each its name and, after their length, the bytes of
  * its value. A value is a kind (1 byte) followed by nothing for null, a {@link StoredValue}, the name of an enum constant, or the fields of a record.
- * Former names are stored where release 0.5 ignores them: those of a field as a further, empty one named {@code name<former}, and those of
+ * Former names are stored where Uitto 0.5 ignores them: those of a field as a further, empty one named {@code name<former}, and those of
  * constants as a schema after the name.
  */
 final class ExceptionCodec {

@@ -27,7 +27,7 @@ record FirstCommand(
         long fingerprint, @Nullable CommandDescription description, byte[] bytes, boolean hasCallersClasses) {
     private static final byte[] NOT_KEPT = {};
 
-    /** Among the removed places, it marks a command that {@linkplain CommandDigest#isAmbiguous is ambiguous}. Release 0.5 finds no such place. */
+    /** Among the removed places, it marks a command that {@linkplain CommandDigest#isAmbiguous is ambiguous}. Uitto 0.5 finds no such place. */
     private static final int AMBIGUOUS = 0;
 
     /** The result of a comparison. */

@@ -9,7 +9,7 @@ import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
-/** Serializes the result of a transaction in its caller's process, like a reply. The leader stores it without its classes. Thread-safe. */
+/** Copies the records of a transaction, and serializes its result like a reply, in the caller's process. The leader stores the result without its classes. Thread-safe. */
 public final class ResultCodec {
     private static final SizeLimit LIMIT = new SizeLimit(Integer.MAX_VALUE, "uitto.kryo.limits.max-message-bytes");
 

@@ -61,7 +61,7 @@ final class StashedMessages {
                 dispatcher.onUnstashed(Message.ofBytes(row));
             }
             if (change.kind() == StashChange.Kind.ADDED && handled != null) {
-                // An entry may be too small for two copies of the payload, but a leader of release 0.4 needs it in the
+                // An entry may be too small for two copies of the payload, but a leader of Uitto 0.4 needs it in the
                 // row.
                 Message copy = context.machine.hasFifthVersion() ? handled.withPayload(new byte[0]) : handled;
                 table.add(key, copy.toBytes());
@@ -115,7 +115,7 @@ final class StashedMessages {
         EntityAddressing.StashRemoval removal =
                 context.entities.removalFromStash(state, step.entityId(), step.stashNumber());
         if (message.payload().length == 0) {
-            if (removal.command() == null) { // Release 0.6 left the row when an operator deleted its entity.
+            if (removal.command() == null) { // Uitto 0.6 left the row when an operator deleted its entity.
                 LOG.warn(
                         "Group {} has lost a durable message from {} to {}, when Uitto 0.6 deleted that entity for an operator."
                                 + " Check whether it must be sent again.",

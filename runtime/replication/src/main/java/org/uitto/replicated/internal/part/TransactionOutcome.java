@@ -12,7 +12,7 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
     private static final byte[] NO_BYTES = {};
     private static final Header DONE = new Header(Kind.DONE, Transact.NO_STEP, "", NO_BYTES);
 
-    /** What has happened. */
+    /** The kind of outcome. */
     public enum Kind {
         /** The request has succeeded. It has one reply for each write, or else that of the read with its hash. */
         DONE,

@@ -22,7 +22,7 @@ public enum ErrorCode {
     KEY_REUSED(8),
     /** The command with this idempotency key has taken effect, and has no stored reply. */
     ALREADY_HANDLED(9),
-    /** The idempotency key was used, and it is unknown whether this command has taken effect. Release 0.4 reads it as {@link #ALREADY_HANDLED}. */
+    /** The idempotency key was used, and it is unknown whether this command has taken effect. Uitto 0.4 reads it as {@link #ALREADY_HANDLED}. */
     KEY_OUTCOME_UNKNOWN(10),
 
     /** The replica is building the view. Another may serve the read. */

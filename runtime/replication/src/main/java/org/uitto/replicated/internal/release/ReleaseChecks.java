@@ -19,7 +19,7 @@ import org.uitto.role.internal.AgreedProtocolVersion;
 /** All checks of the application's release for one state machine of a replica. Belongs to the replica's thread. */
 public final class ReleaseChecks<State> {
 
-    /** What the checks need of the replica, whatever its state machine is. */
+    /** The access that the checks need to the replica, whatever its state machine is. */
     public record Setup(
             GroupId group,
             Participant self,

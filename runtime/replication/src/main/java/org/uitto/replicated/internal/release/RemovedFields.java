@@ -131,7 +131,7 @@ public final class RemovedFields {
         return omissions.isEmpty() ? metadata : metadata.with(tag, UnknownDataTracker.toBytes(omissions));
     }
 
-    /** Release 0.5 recognizes the removed fields of Kryo's classes. It takes the others for skipped data, as earlier releases do with all. */
+    /** Uitto 0.5 recognizes the removed fields of Kryo's classes. It takes the others for skipped data, as earlier releases do with all. */
     private boolean isUnderstoodByAllMembers(Omission field) {
         return codec.protocolVersion() >= (isOfKryo(field) ? ProtocolVersion.FIFTH : ProtocolVersion.SIXTH);
     }

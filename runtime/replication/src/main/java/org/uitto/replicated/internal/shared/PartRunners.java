@@ -50,7 +50,7 @@ final class PartRunners {
 
     final PartFiles files;
 
-    /** What the restored snapshot has recorded for each part, until that runs. Any thread may read them. */
+    /** The metadata of the restored snapshot for each part, until that runs. Any thread may read them. */
     final Map<String, byte[]> rewriteProgress = new ConcurrentHashMap<>();
 
     final Map<String, byte[]> builtViews = new ConcurrentHashMap<>();

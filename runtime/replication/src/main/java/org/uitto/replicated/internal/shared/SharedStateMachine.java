@@ -58,7 +58,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     /** The decision of one part. */
     private record Handled(PartRunner runner, Decision<Object, Object> decision) {}
 
-    /** What the parts have decided for the latest command, until it is proposed. */
+    /** The decisions of the parts for the latest command, until it is proposed. */
     private final List<Handled> handled = new ArrayList<>();
 
     public SharedStateMachine(SharedLog log, StateMachineContext context, PartHost host) {

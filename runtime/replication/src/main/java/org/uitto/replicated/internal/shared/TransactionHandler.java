@@ -52,7 +52,7 @@ final class TransactionHandler {
     private final ActorSystem<?> system;
     private final ActorRef<Object> ignored;
 
-    /** What {@link #ignored} is read as without remoting. */
+    /** The reference that {@link #ignored} is deserialized as without remoting. */
     private final ActorRef<Object> deadLetters;
 
     private @Nullable ValueCodec codec;

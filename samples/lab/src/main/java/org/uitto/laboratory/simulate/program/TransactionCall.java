@@ -13,7 +13,7 @@ final class TransactionCall {
     /** A query for the first rows of one bucket. */
     record Query(CartView view, long bucket, int limit) {}
 
-    /** What one complete run of its function has read. */
+    /** The reads of one complete run of its function. */
     record Observation(Map<String, View> states, List<Row> rows) {}
 
     final long id;

@@ -52,7 +52,7 @@ final class ViewChecksums {
     byte[] of(EntityTable onHeap, ViewFunctions functions) throws KryoSerializationException {
         List<ViewKeys> views = functions.views().stream().map(ViewKeys::of).toList();
         long[] shared = new long[NUMBERS];
-        // Release 0.5 used the live states. To it, these values look like those of other schemas.
+        // Uitto 0.5 used the live states. To it, these values look like those of other schemas.
         shared[VALUES + 1] = 1;
         long[][] sums = new long[views.size()][NUMBERS];
         boolean[] hasFailed = new boolean[views.size()];
@@ -103,7 +103,7 @@ final class ViewChecksums {
         sums[index + 1] = StructuralChecksum.combine(sums[index + 1], schemas);
     }
 
-    /** Returns checksums that only name views, for a snapshot. Release 0.5 compares those, and finds that they are of other entities. */
+    /** Returns checksums that only name views, for a snapshot. Uitto 0.5 compares those, and finds that they are of other entities. */
     static byte[] naming(List<ViewKeys> views) {
         ByteBuffer bytes = ByteBuffer.allocate(views.size() * NUMBERS * Long.BYTES);
         for (int i = 0; i < views.size(); i++) {

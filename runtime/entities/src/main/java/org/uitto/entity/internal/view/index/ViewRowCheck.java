@@ -10,7 +10,7 @@ import org.uitto.log.ProtocolVersion;
 
 /** Checks the rows that a command leads to, on the leader. */
 public final class ViewRowCheck {
-    /** More rows of one entity disable the view on a node of release 0.5. */
+    /** More rows of one entity disable the view on a node of Uitto 0.5. */
     private static final int MAX_ROWS_IN_FIFTH_VERSION = 100;
 
     private ViewRowCheck() {}

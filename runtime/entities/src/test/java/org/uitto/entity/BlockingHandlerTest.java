@@ -3,6 +3,7 @@ package org.uitto.entity;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.AskableRef;
@@ -174,6 +176,19 @@ class BlockingHandlerTest {
         }
         action = () -> await(askSingle(""));
         assertDetected(await(askSingle(where)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"handler", "thenRun"})
+    void aTransactionIsRefusedAtOnce(String where) {
+        action = () -> assertThrows(
+                        IllegalStateException.class,
+                        () -> Transactions.of(system()).run(tx -> "ran"))
+                .toString();
+
+        String outcome = await(ask(entity("own"), where));
+
+        assertTrue(outcome.contains("cannot run a transaction"), outcome);
     }
 
     @Test

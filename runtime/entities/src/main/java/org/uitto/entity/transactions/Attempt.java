@@ -129,7 +129,7 @@ final class Attempt implements Transaction {
         }
         Known known = records.get(id);
         if (known == null) {
-            known = known(reads.read(type, getOf(entityId)));
+            known = known(reads.ofRecords(type, () -> reads.read(type, getOf(entityId))));
             records.put(id, known);
         }
         return known;
@@ -212,8 +212,10 @@ final class Attempt implements Transaction {
         List<String> unknown = ids.stream()
                 .filter(id -> !records.containsKey(new Id(type, id)))
                 .toList();
-        List<Object> replies =
-                reads.readProtected(type, unknown.stream().map(this::<T>getOf).toList());
+        List<Object> replies = reads.ofRecords(
+                type,
+                () -> reads.readProtected(
+                        type, unknown.stream().map(this::<T>getOf).toList()));
         for (int i = 0; i < unknown.size(); i++) {
             records.put(new Id(type, unknown.get(i)), known(replies.get(i)));
         }

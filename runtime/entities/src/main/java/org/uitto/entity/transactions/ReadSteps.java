@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityPage;
@@ -21,7 +22,9 @@ import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.transaction.RangeCommand;
 import org.uitto.entity.internal.unique.UniqueCommand;
 import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.entity.records.RecordCommand;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 
@@ -77,6 +80,20 @@ final class ReadSteps {
             return client.awaitRead(request, timeout);
         } catch (RuntimeException e) {
             throw writes.abort(e); // It may depend on the state, and the commit cannot check it.
+        }
+    }
+
+    /** Runs a read of records. Only the leader knows whether their type has records, and its handler's failure then names the command. */
+    <T> T ofRecords(EntityTypeKey<?> type, Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (ReplicationException.Rejected e) {
+            throw String.valueOf(e.getMessage()).contains(RecordCommand.Get.class.getName())
+                    ? writes.abort(new IllegalStateException(
+                            "The transaction had no effect, because " + type.name()
+                                    + " is not a type of records, which get, find, list and all need. Use rows and read for other entities.",
+                            e))
+                    : e;
         }
     }
 

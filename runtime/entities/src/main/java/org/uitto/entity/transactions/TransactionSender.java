@@ -102,7 +102,9 @@ final class TransactionSender {
     private synchronized void expire(Waiting request) {
         if (waiting.remove(request)) {
             request.result.completeExceptionally(notSent(
-                    request.request, "no leader has replied within " + Durations.format(request.request.timeout)));
+                    request.request,
+                    "no leader has replied within " + Durations.format(request.request.timeout)
+                            + ". Check with \"uitto status\" that the nodes run these types"));
             sendReady();
         }
     }
@@ -123,7 +125,9 @@ final class TransactionSender {
                 } catch (CompletionException e) {
                     Throwable cause = StageFailures.causeOf(e);
                     each.result.completeExceptionally(
-                            cause instanceof ReplicationException known && known.isWithoutEffect()
+                            cause instanceof ReplicationException known
+                                            && known.isWithoutEffect()
+                                            && !(known instanceof ReplicationException.NotLeader)
                                     ? cause
                                     : notSent(each.request, String.valueOf(cause.getMessage())));
                 }

@@ -15,6 +15,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.internal.effect.KeyScope;
 import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.protocol.DeadlockDetector;
 
 /**
  * Runs transactions across the entities and records of one shared log, on any node or client. They are strictly serializable, and their events, timers, unique keys and
@@ -125,13 +126,18 @@ public final class Transactions {
     }
 
     /**
-     * Runs a function that reads and writes, commits its writes, and returns its result. It blocks, so do not call it in an actor or a handler.
+     * Runs a function that reads and writes, commits its writes, and returns its result. It blocks, so do not call it in an actor. A handler is refused.
      *
      * @param function runs again if something that it has read has changed, so it must have no side effects. Its exception is thrown only if its reads still hold
      * @throws org.uitto.replicated.ReplicationException.Conflict if that happens until the timeout
      */
     public <R> R run(Function<Transaction, R> function) {
         requireNotNested();
+        if (DeadlockDetector.isInReplica()) {
+            throw new IllegalStateException(
+                    "A handler or a side effect cannot run a transaction, because its log handles nothing while it waits."
+                            + " Use thenSend, or run the transaction in the caller; see docs/guide/transactions.md.");
+        }
         return new TransactionRun<>(client, keyFor("run"), timeout, function).run();
     }
 

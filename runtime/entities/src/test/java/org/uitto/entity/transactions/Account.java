@@ -53,7 +53,7 @@ public final class Account extends EventSourcedBehavior<Account.Command, Account
 
     private final String id;
 
-    private Account(EntityContext<Command> context) {
+    Account(EntityContext<Command> context) {
         super(PersistenceId.of(context.getEntityTypeKey().name(), context.getEntityId()));
         this.id = context.getEntityId();
     }

@@ -222,6 +222,8 @@ class TransactionsTest {
         assertMisuse(
                 "Use tx.create", tx -> Records.of(cluster.client, Owner.KEY).update("emil", old -> old));
         assertMisuse("Use the methods of tx", tx -> balanceOf(emil));
+        assertMisuse(
+                "Account is not a type of records", tx -> tx.get(RecordBehavior.<Owner>typeKey("Account"), "emil"));
         assertMisuse("skip", tx -> tx.list(pets.query(Pet.BY_OWNER).skip(1)));
         assertMisuse("only after the commit", tx -> tx.tell(emil, new Credit(1)).get());
         assertMisuse("Read first", tx -> {

@@ -76,12 +76,20 @@ public final class TypeLookup {
     /** Starts to ask the nodes about a group that does not reply, unless a request was sent recently. */
     void refresh(GroupId group) {
         if (mayBePart(group) && isRefreshing.compareAndSet(false, true)) {
-            StageResults.successful(contacts.apply(group), contact -> placesAt(contact, INTERVAL))
-                    .thenAccept(replies -> {
-                        waitingElsewhere = waitingIn(replies.values());
-                        after(INTERVAL, () -> isRefreshing.set(false));
-                    });
+            StageResults.successful(contacts.apply(group), this::reasonsAt).thenAccept(replies -> {
+                waitingElsewhere = waitingIn(replies.values());
+                after(INTERVAL, () -> isRefreshing.set(false));
+            });
         }
+    }
+
+    /** Before an upgrade, a node reports an earlier version, but one that runs a log understands the request. */
+    private CompletionStage<TypePlaces> reasonsAt(String contact) {
+        return admin.directory(contact, INTERVAL)
+                .thenCompose(node -> node.version().orElse(0) >= ProtocolVersion.SEVENTH
+                                || node.groups().stream().anyMatch(PlacementCensus::isLog)
+                        ? ask(contact, INTERVAL)
+                        : completedFuture(TypePlaces.NONE));
     }
 
     /** Returns why new types wait on the nodes at these addresses, which must support protocol version 7. */

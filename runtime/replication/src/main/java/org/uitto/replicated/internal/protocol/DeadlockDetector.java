@@ -51,6 +51,11 @@ public final class DeadlockDetector {
         RUNNING.set(null); // Cheaper than removing the entry for each message.
     }
 
+    /** Returns whether the calling thread handles a message of a replica. */
+    public static boolean isInReplica() {
+        return RUNNING.get() != null;
+    }
+
     /** Separates the handlers that one message runs. */
     public static void onHandlerReturned() {
         DeadlockDetector running = RUNNING.get();

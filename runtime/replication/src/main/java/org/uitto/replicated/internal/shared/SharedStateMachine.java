@@ -152,6 +152,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                     inPart,
                     command instanceof Traced traced ? new Traced(inPart.value(), traced.trace()) : inPart.value());
         } else if (plain instanceof Transact request) {
+            requireVersion();
             return transactions.handle(
                     state, request, command instanceof Traced traced ? traced.trace() : Handling.NONE);
         } else if (plain instanceof TransactionKeys.AddPart) {
@@ -225,12 +226,20 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         return Decision.of(state, List.of(new Step.Reply(replyTo.unsafeUpcast(), agrees && allAgree)));
     }
 
-    private Decision<Object, SharedState> addParts(SharedState state, LogCommand.AddParts add) {
-        if (context.protocolVersion().getAsInt() < ProtocolVersion.SEVENTH) {
+    private boolean isEnabled() {
+        return context.protocolVersion().getAsInt() >= ProtocolVersion.SEVENTH;
+    }
+
+    private void requireVersion() {
+        if (!isEnabled()) {
             throw new RejectionException(
                     Rejection.of(
                             "A shared log needs protocol version 7. Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
         }
+    }
+
+    private Decision<Object, SharedState> addParts(SharedState state, LogCommand.AddParts add) {
+        requireVersion();
         List<Object> events = add.parts().stream()
                 .distinct()
                 .filter(part -> state.catalog.find(part) == null
@@ -323,6 +332,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     private @Nullable Object prerequisiteOfKey(SharedState state, Transact request) {
         if (state.catalog.find(Transact.KEYS_PART) == null) {
             return request.header().mode() == Transact.Mode.COMMIT
+                            && isEnabled()
                             && log.types().containsKey(Transact.KEYS_PART)
                     ? new TransactionKeys.AddPart(request.keyMailbox())
                     : null;

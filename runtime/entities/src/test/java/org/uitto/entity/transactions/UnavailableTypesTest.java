@@ -1,0 +1,76 @@
+package org.uitto.entity.transactions;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.Done;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.entity.View;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.internal.testing.Waiting;
+import org.uitto.replicated.ReplicationException;
+
+/** Transactions whose types cannot take part. */
+@Tag("thorough")
+class UnavailableTypesTest {
+    private static void assertFails(Class<? extends Throwable> type, Executable call, String... texts) {
+        String failure = assertThrows(type, call).toString();
+        List.of(texts).forEach(text -> assertTrue(failure.contains(text), failure));
+    }
+
+    @Test
+    void aClientLearnsThatTheClusterNeedsAnUpgradeOrLacksAType() {
+        try (var cluster =
+                new TransactionCluster("uitto { raft.initial-protocol-version = 6, proxy.give-up-after = 3 s }", "a")) {
+            Transactions transactions = cluster.transactions;
+            Waiting.waitAtMost(TransactionCluster.TIMEOUT)
+                    .untilAsserted(() -> assertFails(
+                            ReplicationException.NotLeader.class,
+                            () -> transactions.run(tx -> tx.get(Clinic.Owner.KEY, "anna")),
+                            "The transaction was not sent",
+                            "uitto upgrade"));
+            assertFails(
+                    ReplicationException.Rejected.class,
+                    () -> transactions.withIdempotencyKey("key", "none").run(tx -> 1),
+                    "uitto upgrade");
+            assertFails(
+                    ReplicationException.NotLeader.class,
+                    () -> transactions
+                            .withTimeout(Duration.ofMillis(200))
+                            .run(tx -> tx.get(RecordBehavior.<Clinic.Owner>typeKey("Missing"), "anna")),
+                    "[Missing]",
+                    "uitto status");
+        }
+    }
+
+    @Test
+    void listAndFindNeedRecords() {
+        var key = EntityTypeKey.create(Account.Command.class, "Indexed");
+        View<Long, Done> view = View.of(key, "balance", 1, (id, balance) -> List.of(View.row(Key.of(balance))));
+        Unique<Long> unique = Unique.of(key, "balance", 1, balance -> Optional.of(Key.of(balance)));
+        try (var cluster = new TransactionCluster("", "a")) {
+            ClusterSharding sharding = ClusterSharding.get(cluster.nodes.system("a"));
+            sharding.init(Entity.of(key, Account::new).withViews(view).withUnique(unique));
+            cluster.transactions.run(tx -> tx.tell(sharding.entityRefFor(key, "anna"), new Account.Credit(1)));
+
+            assertFails(
+                    IllegalStateException.class,
+                    () -> cluster.transactions.run(tx -> tx.list(sharding.query(view))),
+                    "Indexed is not a type of records");
+            assertFails(
+                    IllegalStateException.class,
+                    () -> cluster.transactions.run(tx -> tx.find(unique, Key.of(1L))),
+                    "Use rows and read");
+        }
+    }
+}

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.japi.Pair;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.LeaderSearch;
@@ -38,8 +39,8 @@ import org.uitto.tls.internal.operator.OperatorRefusedException;
  * The admin API for the messages of {@code thenSend}. A message is parked in the group of its receiver, and undelivered in that of its
  * sender. The results fail like an {@code ask}. Nodes with {@code uitto.remoting.require-operator-certificate} let only operators discard. Thread-safe.
  *
- * <p>The name of a shared log stands for the types that its leader runs. The ids of its problems then start with the type's
- * group and {@code |}.
+ * <p>The name of a shared log stands for the types that its leader runs, and the first group of a type that has moved for its present groups. The ids
+ * of its problems then start with their group and {@code |}.
  */
 public final class DurableMessages {
     private static final int MAX_LIMIT = 1_000;
@@ -48,13 +49,29 @@ public final class DurableMessages {
     private final Function<String, ActorRef<Object>> proxies;
     private final LeaderSearch search;
     private final TypeLookup lookup;
+    private final boolean followsMoves;
 
     DurableMessages(
-            ActorSystem<?> system, Function<String, ActorRef<Object>> proxies, LeaderSearch search, TypeLookup lookup) {
+            ActorSystem<?> system,
+            Function<String, ActorRef<Object>> proxies,
+            LeaderSearch search,
+            TypeLookup lookup,
+            boolean followsMoves) {
+        this.followsMoves = followsMoves;
         this.lookup = lookup;
         this.search = search;
         this.system = system;
         this.proxies = proxies;
+    }
+
+    /**
+     * Returns this API for a caller that names every group itself, so that a first group does not stand for others. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public DurableMessages perGroup() {
+        return new DurableMessages(system, proxies, search, lookup, false);
     }
 
     /** Reads the current backlog of a group, without its problems. */
@@ -117,25 +134,48 @@ public final class DurableMessages {
             Duration timeout,
             Function<String, CompletionStage<T>> request,
             Function<Map<String, T>, T> combine) {
-        if (!group.startsWith(SharedLog.PREFIX)) {
+        if (followsMoves
+                && SliceOwners.typeOf(group).map(SliceOwners::firstGroupOf).equals(Optional.of(group))) {
+            T nothing = combine.apply(Map.of());
+            return request.apply(group)
+                    .thenCompose(own -> !own.equals(nothing)
+                            ? CompletableFuture.completedFuture(own)
+                            : ownersAfterMove(group, timeout).thenCompose(owners -> forEach(owners, request, combine)));
+        } else if (!group.startsWith(SharedLog.PREFIX)) {
             return request.apply(group);
         }
         return search.parts(new GroupId(group), timeout).thenCompose(parts -> {
             if (parts.isEmpty()) {
                 return request.apply(group);
             }
-            Map<String, CompletableFuture<T>> replies = new TreeMap<>();
-            parts.stream()
-                    .filter(part ->
-                            part.state() == PartStatus.State.RUNNING || part.state() == PartStatus.State.STARTING)
-                    .forEach(part -> replies.put(
-                            part.group(), request.apply(part.group()).toCompletableFuture()));
-            return StageResults.all(List.copyOf(replies.values())).thenApply(done -> {
-                Map<String, T> results = new TreeMap<>();
-                replies.forEach((part, reply) -> results.put(part, reply.join()));
-                return combine.apply(results);
-            });
+            return forEach(
+                    parts.stream()
+                            .filter(part -> part.state() == PartStatus.State.RUNNING
+                                    || part.state() == PartStatus.State.STARTING)
+                            .map(PartStatus::group)
+                            .toList(),
+                    request,
+                    combine);
         });
+    }
+
+    private static <T> CompletionStage<T> forEach(
+            List<String> groups, Function<String, CompletionStage<T>> request, Function<Map<String, T>, T> combine) {
+        return StageResults.byKey(groups, request).thenApply(results -> combine.apply(new TreeMap<>(results)));
+    }
+
+    /** Returns the groups that have the entities of a type; none unless a move has vacated its first group. */
+    private CompletionStage<List<String>> ownersAfterMove(String first, Duration timeout) {
+        return this.<MessageCommand.Routes>ask(
+                        first,
+                        replyTo ->
+                                new ReadOnlyRequest(Consistency.linearizable(), new MessageCommand.GetRoutes(replyTo)),
+                        timeout)
+                .thenApply(reply -> reply.routes().stream()
+                        .filter(route -> !route.slices().isEmpty())
+                        .map(route -> route.group())
+                        .toList())
+                .thenApply(owners -> owners.contains(first) ? List.of() : owners);
     }
 
     private CompletionStage<Optional<String>> operatorToken(String group, Duration timeout) {

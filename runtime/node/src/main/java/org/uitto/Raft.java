@@ -88,7 +88,7 @@ public final class Raft implements Extension {
                 tap,
                 adminClient,
                 search,
-                new DurableMessages(system, this::proxy, search, proxies.lookup()),
+                new DurableMessages(system, this::proxy, search, proxies.lookup(), true),
                 new BackupClusterClient(environment, hosting, adminClient, nodes, proxies::contactsOf, proxies::of));
         NodeMonitor.start(environment, hosting, nodes, operations.balancing());
     }

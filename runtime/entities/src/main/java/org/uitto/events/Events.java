@@ -50,13 +50,13 @@ public final class Events {
      * @param after the offset of the last processed event; {@link EventOffset#NONE} for all events
      */
     public <Event> Source<EventEnvelope<Event>, NotUsed> events(Class<Event> events, String name, EventOffset after) {
-        return typed(events, () -> stream(name, after).live());
+        return typed(events, name, () -> stream(name, after).live());
     }
 
     /** Streams the events of a replicated actor that are committed when the stream starts. */
     public <Event> Source<EventEnvelope<Event>, NotUsed> currentEvents(
             Class<Event> events, String name, EventOffset after) {
-        return typed(events, () -> stream(name, after).current());
+        return typed(events, name, () -> stream(name, after).current());
     }
 
     private GroupEventStream stream(String name, EventOffset after) {
@@ -64,8 +64,20 @@ public final class Events {
     }
 
     private static <Event> Source<EventEnvelope<Event>, NotUsed> typed(
-            Class<Event> events, Creator<Source<EventEnvelope<Object>, NotUsed>> stream) {
-        return typed(events, Source.lazySource(stream).mapMaterializedValue(started -> NotUsed.getInstance()));
+            Class<Event> events, String name, Creator<Source<EventEnvelope<Object>, NotUsed>> stream) {
+        return typed(
+                events,
+                Source.lazySource(stream)
+                        .mapMaterializedValue(started -> NotUsed.getInstance())
+                        .map(envelope -> {
+                            if (envelope.event() instanceof EntityEvent.SlicesMoved cut
+                                    && cut.firstSlice() == 0) { // A split keeps the first slices.
+                                throw new IllegalStateException(
+                                        "The entity type of " + name
+                                                + " has moved, so its later events are in another group. Continue from the last offset with Events.eventsBySlices, which follows moves.");
+                            }
+                            return envelope;
+                        }));
     }
 
     static <Event> Source<EventEnvelope<Event>, NotUsed> typed(

@@ -185,7 +185,7 @@ final class ConsoleMonitor {
 
     /** Lists the problems only if there may be any, because that request opens a session. */
     private CompletableFuture<MessageStatus> backlogOf(String group) {
-        DurableMessages messages = raft.operations().messages();
+        DurableMessages messages = raft.operations().messages().perGroup();
         return messages.status(group, readTimeout())
                 .thenCompose(status -> status.outboxCount() + status.inboxCount() + status.gapCount() == 0
                         ? CompletableFuture.completedFuture(status)

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.uitto.DurableMessages;
 import org.uitto.Raft;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.ReplicationException;
@@ -86,7 +87,10 @@ public final class MessagesCommand extends ClusterCommand {
                     "The nodes at " + raft.operations().contacts() + " do not respond, or host no group."));
             return ExitCode.FAILED;
         }
-        DurableMessages messages = raft.operations().messages();
+        DurableMessages messages =
+                named.flatMap(own -> SliceOwners.typeOf(own.value())).isPresent()
+                        ? raft.operations().messages()
+                        : raft.operations().messages().perGroup();
         Duration timeout = cluster.timeout().multipliedBy(3); // It finds the leader and opens a session first.
         return action.equals("list")
                 ? list(messages, groupsToList(view, named), timeout)

@@ -3,6 +3,7 @@ package org.uitto.entity.transactions;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +27,9 @@ final class LogRoutes {
      * The place of a type while its router has this layout and this gate.
      *
      * @param log empty if the type has groups of its own
+     * @param formerLogs the other logs that moves have taken it out of
      */
-    record Route(GroupLayout layout, ActorRef<?> host, String part, Optional<String> log) {}
+    record Route(GroupLayout layout, ActorRef<?> host, String part, Optional<String> log, List<String> formerLogs) {}
 
     private final Map<EntityTypeRouter, Route> known = new ConcurrentHashMap<>();
     private final Map<EntityTypeRouter, CompletableFuture<Route>> resolving = new ConcurrentHashMap<>();
@@ -57,7 +59,8 @@ final class LogRoutes {
             return running;
         }
         router.confirm(timeout)
-                .thenCompose(layout -> probe(router, type, layout))
+                // The count is refused while a move copies the type, and then repeated.
+                .thenCompose(confirmed -> router.ask(timeout, (layout, remaining) -> probe(router, type, layout)))
                 .whenComplete((found, failure) -> {
                     if (failure == null && found.log.isPresent()) {
                         known.put(router, found);
@@ -78,7 +81,7 @@ final class LogRoutes {
         SliceRange range = layout.ranges().get(0);
         String part = range.groupOf(type);
         if (layout.ranges().size() > 1) {
-            return completedFuture(new Route(layout, host, part, Optional.empty()));
+            return completedFuture(new Route(layout, host, part, Optional.empty(), List.of()));
         }
         Supplier<CompletionStage<Integer>> count =
                 () -> CompletionStageConverter.direct(AskPattern.<EntityCommand<Object>, Integer>ask(
@@ -90,6 +93,13 @@ final class LogRoutes {
                         router.node().system().scheduler()));
         return count.get()
                 .thenCompose(first -> router.gate().isEmpty() ? completedFuture(first) : count.get())
-                .thenApply(last -> new Route(layout, host, part, router.node().logOf(part)));
+                .thenApply(last -> {
+                    Optional<String> log = router.node().logOf(part);
+                    List<String> formerLogs = layout.vacated().stream()
+                            .flatMap(left -> router.node().logOf(left.groupOf(type)).stream())
+                            .filter(former -> !log.equals(Optional.of(former)))
+                            .toList();
+                    return new Route(layout, host, part, log, formerLogs);
+                });
     }
 }

@@ -6,9 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 
@@ -26,11 +24,7 @@ record Submission<Reply>(
                 .whenCompleteAsync(
                         (stored, failure) -> {
                             if (failure != null) {
-                                Throwable cause = StageFailures.causeOf(failure);
-                                result.completeExceptionally(
-                                        cause instanceof ReplicationException.UnknownOutcome unknown
-                                                ? TransactionClient.unread(unknown)
-                                                : cause);
+                                result.completeExceptionally(TransactionClient.ofRead(failure));
                             } else if (stored.isPresent()) {
                                 complete(() -> repeated(stored.get()));
                             } else {

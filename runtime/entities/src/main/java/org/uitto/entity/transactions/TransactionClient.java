@@ -116,7 +116,13 @@ final class TransactionClient implements Extension {
         }
     }
 
-    static ReplicationException unread(ReplicationException.UnknownOutcome cause) {
+    /** Returns the cause of a failed request that changes nothing. */
+    static Throwable ofRead(Throwable failure) {
+        Throwable cause = StageFailures.causeOf(failure);
+        return cause instanceof ReplicationException.UnknownOutcome unknown ? unread(unknown) : cause;
+    }
+
+    private static ReplicationException unread(ReplicationException.UnknownOutcome cause) {
         return new ReplicationException.NotLeader(
                 "This call of the transaction had no effect, because one of its reads has failed: "
                         + String.valueOf(cause.getMessage()).replaceFirst("\\. It may still take effect.*", ""));

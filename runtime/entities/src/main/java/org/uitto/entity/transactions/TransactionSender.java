@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,10 +13,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -46,7 +49,9 @@ final class TransactionSender {
         Transact.Header with(ActorRef<TransactionOutcome> replyTo);
     }
 
-    private record Request(List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {}
+    /** @param number its place among the requests of this process */
+    private record Request(
+            long number, List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {}
 
     /** A request whose routes were unknown, or that follows such a one. */
     private record Waiting(
@@ -60,8 +65,9 @@ final class TransactionSender {
     private final EntityNode node;
     private final LogRoutes routes;
     private final TransactionCounters counters;
+    private final AtomicLong requestCount = new AtomicLong();
 
-    /** Guarded by this object's lock. */
+    /** In the order of their numbers. Guarded by this object's lock. */
     private final List<Waiting> waiting = new ArrayList<>();
 
     private volatile boolean hasWaiting;
@@ -76,23 +82,28 @@ final class TransactionSender {
     /** Sends a request with at least one step. */
     CompletionStage<TransactionOutcome> send(
             List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {
-        Request request = new Request(steps, mode, header, timeout);
+        Request request = new Request(requestCount.incrementAndGet(), steps, mode, header, timeout);
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
-        send(request, result);
+        if (hasWaiting || !dispatch(request, routes::find, result)) {
+            enqueue(request, completedFuture(true), result);
+        }
         return result;
     }
 
-    private void send(Request request, CompletableFuture<TransactionOutcome> result) {
-        if (!hasWaiting && dispatch(request, routes::find, result)) {
-            return;
-        }
+    /** Sends a request once its routes are known and {@code delay} has ended. */
+    private void enqueue(Request request, CompletableFuture<?> delay, CompletableFuture<TransactionOutcome> result) {
         Map<EntityTypeRouter, CompletableFuture<Route>> own = new LinkedHashMap<>();
         request.steps.forEach(
                 step -> own.computeIfAbsent(step.router(), router -> routes.resolve(router, step.type())));
-        CompletableFuture<Void> ready = CompletableFuture.allOf(own.values().toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> ready = CompletableFuture.allOf(
+                delay, CompletableFuture.allOf(own.values().toArray(CompletableFuture<?>[]::new)));
         Waiting added = new Waiting(request, own, ready, result);
         synchronized (this) {
-            waiting.add(added);
+            int place = waiting.size();
+            while (place > 0 && waiting.get(place - 1).request.number > request.number) {
+                place--; // A move has returned it.
+            }
+            waiting.add(place, added);
             hasWaiting = true;
         }
         var unused = ready.whenComplete((done, failure) -> sendReady());
@@ -101,10 +112,11 @@ final class TransactionSender {
 
     private synchronized void expire(Waiting request) {
         if (waiting.remove(request)) {
-            request.result.completeExceptionally(notSent(
-                    request.request,
-                    "no leader has replied within " + Durations.format(request.request.timeout)
-                            + ". Check with \"uitto status\" that the nodes run these types"));
+            request.result.completeExceptionally(
+                    notSent(
+                            request.request,
+                            "no leader has replied within " + Durations.format(request.request.timeout)
+                                    + ". Check with \"uitto status\" that the nodes run these types, and that none is being moved"));
             sendReady();
         }
     }
@@ -151,6 +163,7 @@ final class TransactionSender {
             CompletableFuture<TransactionOutcome> result) {
         List<InPart> steps = new ArrayList<>(request.steps.size());
         String log = null;
+        Set<String> formerLogs = new TreeSet<>();
         for (TransactionStep step : request.steps) {
             Route route = routeOf.apply(step.router());
             if (route == null) {
@@ -163,9 +176,37 @@ final class TransactionSender {
             }
             log = route.log().get();
             steps.add(new InPart(route.part(), step.command()));
+            formerLogs.addAll(route.formerLogs());
         }
-        ask(Objects.requireNonNull(log), steps, request, result);
+        askUnlessStored(Objects.requireNonNull(log), formerLogs, steps, request, result);
         return true;
+    }
+
+    /**
+     * The first lookup of a key may have preceded a move, or missed a log. This one follows the cut, and so finds every transaction that the former
+     * logs have committed for these types.
+     */
+    private void askUnlessStored(
+            String log,
+            Set<String> formerLogs,
+            List<InPart> steps,
+            Request request,
+            CompletableFuture<TransactionOutcome> result) {
+        Transact.Header header =
+                formerLogs.isEmpty() ? null : request.header.with(node.system().ignoreRef());
+        if (header == null || header.key().isEmpty()) {
+            ask(log, steps, request, result);
+            return;
+        }
+        TransactionKey key = new TransactionKey(header.key(), header.fingerprint());
+        lookUpIn(formerLogs, key.reading(Transact.Mode.CHECK, List.of()), request.timeout)
+                .whenComplete((stored, failure) -> {
+                    if (failure == null) {
+                        stored.ifPresentOrElse(result::complete, () -> ask(log, steps, request, result));
+                    } else {
+                        result.completeExceptionally(TransactionClient.ofRead(failure));
+                    }
+                });
     }
 
     /** Throws unless the types of these steps are in one log, as far as that is known. */
@@ -227,13 +268,18 @@ final class TransactionSender {
             Throwable cause,
             Duration remaining,
             CompletableFuture<TransactionOutcome> result) {
-        if (cause instanceof ReplicationException.SlicesMoved && remaining.compareTo(MOVE_DELAY.multipliedBy(2)) > 0) {
+        if (cause instanceof ReplicationException.SlicesMoved) {
             request.steps.forEach(step -> routes.forget(step.router()));
-            node.schedule(
-                    MOVE_DELAY,
-                    () -> send(
-                            new Request(request.steps, request.mode, request.header, remaining.minus(MOVE_DELAY)),
-                            result));
+            if (remaining.compareTo(MOVE_DELAY.multipliedBy(2)) > 0) {
+                CompletableFuture<Boolean> delay = new CompletableFuture<>();
+                node.schedule(MOVE_DELAY, () -> delay.complete(true));
+                enqueue(
+                        new Request(request.number, request.steps, request.mode, request.header, remaining),
+                        delay,
+                        result);
+            } else {
+                result.completeExceptionally(notSent(request, "a type is being moved"));
+            }
             return;
         } else if (cause instanceof ReplicationException.Rejected && request.mode == Transact.Mode.COMMIT) {
             counters.ofLog(log).refusals().increment();
@@ -252,10 +298,14 @@ final class TransactionSender {
      * @param isFresh whether to ask the nodes for their logs even if they were asked recently
      */
     CompletionStage<Optional<TransactionOutcome>> lookUp(HeaderFactory header, boolean isFresh, Duration timeout) {
-        return logs(isFresh, timeout)
-                .thenCompose(groups -> StageResults.all(groups.stream()
+        return logs(isFresh, timeout).thenCompose(groups -> lookUpIn(groups, header, timeout));
+    }
+
+    private CompletionStage<Optional<TransactionOutcome>> lookUpIn(
+            Collection<String> groups, HeaderFactory header, Duration timeout) {
+        return StageResults.all(groups.stream()
                         .map(log -> sendTo(log, Transact.Mode.CHECK, header, timeout))
-                        .toList()))
+                        .toList())
                 .thenApply(all -> all.stream()
                         .filter(outcome -> outcome.kind() == TransactionOutcome.Kind.REPEATED)
                         .findFirst());
@@ -272,7 +322,7 @@ final class TransactionSender {
     private CompletionStage<TransactionOutcome> sendTo(
             String log, Transact.Mode mode, HeaderFactory header, Duration timeout) {
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
-        ask(log, List.of(), new Request(List.of(), mode, header, timeout), result);
+        ask(log, List.of(), new Request(0, List.of(), mode, header, timeout), result);
         return result;
     }
 

@@ -43,8 +43,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.DurableMessages;
 import org.uitto.Raft;
 import org.uitto.Readiness;
+import org.uitto.ReplicatedActor;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
@@ -68,6 +70,7 @@ import org.uitto.entity.internal.storage.MovePage;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
+import org.uitto.entity.records.Sequence;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
@@ -659,6 +662,113 @@ abstract class MoveScenarios {
 
         stop("a");
         assertFalse(contains(folder, "Qz7Xw9Kv3J"));
+
+        ActorSystem<Void> again = start("a", "uitto.entities.shared-log = none");
+        join(add(again, "anna", "new"));
+        for (String place : List.of("other", "main")) { // The log has retired the next name.
+            join(move(again, BOX, place));
+        }
+        assertEquals(List.of("new"), items(again, BOX, "anna"));
+    }
+
+    @Test
+    void aSequenceSkipsForARestoreThatPrecedesItsMoves() throws IOException {
+        create("", List.of("a"));
+        ActorSystem<Void> system = startSystem("a", "");
+        ClusterSharding.get(system).init(Sequence.entity());
+        assertEquals(1, join(Sequence.of(system, "ids").next()));
+        Path file = folder.resolve("backup");
+        join(Raft.get(system)
+                .operations()
+                .backups()
+                .make(new Backups.Wanted(List.of(), file, Optional.empty(), TIMEOUT)));
+        stop("a");
+        String empty = "uitto.data-directory = " + ConfigUtil.quoteString(file + "-restored");
+        Restore.to(settingsOf("a", empty), BackupChain.endingWith(file));
+        ClusterSharding.get(startSystem("a", empty)).init(Sequence.entity());
+        EntityTypeKey<?> key = new EntityTypeKey<>(Sequence.TYPE_NAME);
+
+        join(move(system("a"), key, "main"));
+        snapshotAll("a");
+        stop("a");
+        ClusterSharding.get(startSystem("a", empty)).init(Sequence.entity());
+        join(move(system("a"), key, "own"));
+
+        assertEquals(
+                Sequence.SKIPPED_BY_RESTORE + 101,
+                join(Sequence.of(system("a"), "ids").next()));
+        join(move(system("a"), key, "main"));
+        assertEquals(
+                Sequence.SKIPPED_BY_RESTORE + 201,
+                join(Sequence.of(system("a"), "ids").next()));
+    }
+
+    private static CompletionStage<Integer> submit(
+            Transactions transactions, ActorSystem<?> system, String id, String item) {
+        return transactions
+                .withTimeout(TIMEOUT)
+                .submit(tx -> tx.<Command, Integer>write(box(system, id), replyTo -> new Add(item, replyTo)));
+    }
+
+    @Test
+    void aTransactionFindsAKeyThatWasCommittedBetweenItsLookupAndAMove() {
+        create(LINE, List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        join(add(system, "anna", "first"));
+        Transactions once = Transactions.of(system).withIdempotencyKey("k", "add");
+
+        int size = join(once.withTimeout(TIMEOUT).submit(tx -> {
+            join(CompletableFuture.runAsync(
+                    () -> {
+                        join(submit(once, system, "anna", "once"));
+                        join(move(system, BOX, "other"));
+                    },
+                    task -> new Thread(task).start()));
+            return tx.<Command, Integer>write(box(system, "anna"), replyTo -> new Add("once", replyTo));
+        }));
+
+        assertEquals(2, size);
+        assertEquals(List.of("first", "once"), items(system, BOX, "anna"));
+    }
+
+    @Test
+    void transactionsWaitForAMoveAndKeepTheirOrder() {
+        create(LINE, List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        fill(system, 2_100);
+        List<String> sent = new ArrayList<>();
+        List<CompletionStage<Integer>> replies = new ArrayList<>();
+
+        for (String place : List.of("other", "main")) {
+            CompletableFuture<Done> moved = move(system, BOX, place).toCompletableFuture();
+            Waiting.waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
+                sent.add(String.valueOf(sent.size()));
+                replies.add(submit(Transactions.of(system), system, "anna", sent.get(sent.size() - 1)));
+                return moved.isDone();
+            });
+            moved.join();
+        }
+
+        replies.forEach(MoveScenarios::join);
+        assertEquals(sent, items(system, BOX, "anna"));
+    }
+
+    @Test
+    void theFirstGroupDoesNotPassForAnIdleType() {
+        create(LINE, List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        join(box(system, "anna").<Integer>ask(replyTo -> new Forward("pending", replyTo), TIMEOUT));
+
+        join(move(system, BOX, "own"));
+
+        DurableMessages messages = Raft.get(system).operations().messages();
+        assertEquals(1, join(messages.status(BOX.group(), TIMEOUT)).outboxCount());
+        assertEquals(0, join(messages.status("shared-main", TIMEOUT)).outboxCount());
+        assertRefused(
+                "eventsBySlices",
+                Events.of(system)
+                        .events(EntityEvent.class, BOX.group(), EventOffset.NONE)
+                        .runWith(Sink.ignore(), system));
     }
 
     @Test
@@ -669,6 +779,17 @@ abstract class MoveScenarios {
 
         assertRefused("needs protocol version 7", move(system, BOX, "main"));
         assertEquals(List.of(), layout(system).splits());
+    }
+
+    @Test
+    void aWrongNameOfALogIsRefused() {
+        create("", List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        Raft.get(system).start(ReplicatedActor.of("shared-actor", () -> new Box("anna", SINK)));
+        join(Raft.get(system).<Command, Items>read("shared-actor", Consistency.linearizable(), Get::new, TIMEOUT));
+
+        assertRefused("shared-actor is a single actor", move(system, BOX, "actor"));
+        assertThrows(IllegalArgumentException.class, () -> move(system, BOX, "shared-main"));
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
+import org.uitto.entity.internal.storage.CopyState;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.timers.FiredTimer;
@@ -72,6 +73,12 @@ final class EntityInvoker<Command> {
 
     void onRestores(List<Integer> ids) {
         restoreIds = ids;
+    }
+
+    /** Returns the restores and recoveries of this group, and of those that moves have taken its entities from. */
+    List<Integer> restoreIdsIn(EntityTable entities) {
+        CopyState copy = entities.splitState().copy();
+        return copy == null ? restoreIds : copy.restoreIdsWith(restoreIds);
     }
 
     /** Activates an entity for one command. */
@@ -229,7 +236,7 @@ final class EntityInvoker<Command> {
             if (leader != null) {
                 instance.actor().onMessage(command);
             }
-            instance.runner().giveRestores(restoreIds);
+            instance.runner().giveRestores(restoreIdsIn(entities));
             return instance.runner().handle(entity.life(), command, defaultPersistenceId(), this::readBack);
         }
 

@@ -211,7 +211,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         } else if (command instanceof MoveCommand.Measure<Command> query) {
             return moves.onMeasure(entities, query);
         } else if (command instanceof MoveCommand.SendChunk<Command> query) {
-            return moves.onSendChunk(entities, query);
+            return moves.onSendChunk(entities, query, invoker.restoreIdsIn(entities));
         }
         return command instanceof ShardingEnvelope<Command> envelope
                 ? invoker.startPassive(entities, counted(envelope))

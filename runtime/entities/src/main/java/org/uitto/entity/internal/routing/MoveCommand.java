@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.routing;
 
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.EntityCommand;
 import org.uitto.kryo.KryoSerializable;
@@ -33,8 +34,9 @@ public sealed interface MoveCommand<Command> extends EntityCommand<Command> {
      * A page, or a part of one that is too large for a log entry.
      *
      * @param checksum that of the whole page, whose bytes may differ between replicas
+     * @param restoreIds those that the parent gives to its entities; see {@code RestoreAware}
      */
-    record Chunk(byte[] position, long checksum, int offset, byte[] bytes, boolean endsPage)
+    record Chunk(byte[] position, long checksum, int offset, byte[] bytes, boolean endsPage, List<Integer> restoreIds)
             implements KryoSerializable {}
 
     /** Adds a chunk to the new group, if it is the next one. */

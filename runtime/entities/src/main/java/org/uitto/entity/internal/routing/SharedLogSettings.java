@@ -10,12 +10,15 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.pekko.ConfigurationException;
 import org.uitto.internal.hosting.HostedType;
+import org.uitto.replicated.internal.shared.SharedLog;
 
 /** The settings that select the shared log of a new entity type. */
 public final class SharedLogSettings {
     private static final String DEFAULT = "uitto.entities.shared-log";
     private static final String BY_TYPE = "uitto.entities.shared-log-by-type";
     private static final String NONE = "none";
+    private static final String RULE =
+            "a name such as main, without the prefix shared- of its group, of 1 to 80 letters, digits, '.', '-' or '_'.";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
     /** Words that look as if they turned the feature on or off. */
@@ -55,15 +58,16 @@ public final class SharedLogSettings {
      */
     public static String groupOf(String name) {
         if (!isName(name)) {
-            throw new IllegalArgumentException(
-                    "\"" + name
-                            + "\" is not the name of a shared log. Use a name such as main, of 1 to 80 letters, digits, '.', '-' or '_'.");
+            throw new IllegalArgumentException("\"" + name + "\" is not the name of a shared log. Use " + RULE);
         }
         return HostedType.groupOfLog(name);
     }
 
     private static boolean isName(String name) {
-        return NAME.matcher(name).matches() && !AMBIGUOUS.contains(name.toLowerCase(Locale.ROOT));
+        // The group of such a log would be shared-shared-main.
+        return NAME.matcher(name).matches()
+                && !name.startsWith(SharedLog.PREFIX)
+                && !AMBIGUOUS.contains(name.toLowerCase(Locale.ROOT));
     }
 
     private static Optional<String> parse(String setting, ConfigValue value) {
@@ -71,11 +75,7 @@ public final class SharedLogSettings {
         if (name.equals(NONE)) {
             return Optional.empty();
         } else if (!isName(name)) {
-            throw invalid(
-                    setting,
-                    value,
-                    "\"" + name
-                            + "\" is not the name of a log. Use none, or a name such as main, of 1 to 80 letters, digits, '.', '-' or '_'.");
+            throw invalid(setting, value, "\"" + name + "\" is not the name of a log. Use none, or " + RULE);
         }
         return Optional.of(HostedType.groupOfLog(name));
     }

@@ -107,7 +107,8 @@ public final class MoveHandler {
                                 context.system().dispatchers().lookup(DispatcherSelector.blocking()))));
     }
 
-    public Decision<EntityEvent, EntityTable> onSendChunk(EntityTable entities, MoveCommand.SendChunk<?> query) {
+    public Decision<EntityEvent, EntityTable> onSendChunk(
+            EntityTable entities, MoveCommand.SendChunk<?> query, List<Integer> restoreIds) {
         EntityTable handover = entities.splitState().handover();
         String group = entities.rangeOrAll().groupOf(key);
         if (handover == null || handover.rangeOrAll().number() != query.group()) {
@@ -125,7 +126,7 @@ public final class MoveHandler {
                 query.replyTo(),
                 new DeferredReply(MovePageReader.read(
                                 entities, handover, query.after().position(), codec)
-                        .thenApply(page -> chunkOf(page.toBytes(), query.after(), maxBytes))
+                        .thenApply(page -> chunkOf(page.toBytes(), query.after(), maxBytes, restoreIds))
                         .thenCompose(chunk -> Objects.requireNonNull(node)
                                 .<MoveCommand.Progress>ask(
                                         GroupLayout.nameOf(key, query.group()),
@@ -136,12 +137,18 @@ public final class MoveHandler {
                                 String.valueOf(StageFailures.causeOf(failure).getMessage())))));
     }
 
-    private static MoveCommand.Chunk chunkOf(byte[] page, MoveCommand.Progress after, int maxBytes) {
+    private static MoveCommand.Chunk chunkOf(
+            byte[] page, MoveCommand.Progress after, int maxBytes, List<Integer> restoreIds) {
         long checksum = UUID.nameUUIDFromBytes(page).getLeastSignificantBits();
         int offset = checksum == after.checksum() ? after.partialBytes() : 0;
         int end = offset + Math.min(maxBytes, page.length - offset);
         return new MoveCommand.Chunk(
-                after.position(), checksum, offset, Arrays.copyOfRange(page, offset, end), end == page.length);
+                after.position(),
+                checksum,
+                offset,
+                Arrays.copyOfRange(page, offset, end),
+                end == page.length,
+                restoreIds);
     }
 
     /** Event pages end at the first change of rows, so an empty one keeps the chunk out of streams and histories, where no erasure would find its entities. */
@@ -177,8 +184,8 @@ public final class MoveHandler {
         MoveCommand.Chunk chunk = (MoveCommand.Chunk) event.chunk();
         ByteString bytes = before.partial().take(chunk.offset()).concat(ByteString.fromArrayUnsafe(chunk.bytes()));
         if (!chunk.endsPage()) {
-            return entities.withSplitState(
-                    state.withCopy(new CopyState(event.moveId(), before.position(), chunk.checksum(), bytes, false)));
+            return entities.withSplitState(state.withCopy(
+                    new CopyState(event.moveId(), before.position(), chunk.checksum(), bytes, false, List.of())));
         }
         MovePage page = MovePage.ofBytes(bytes.toArray());
         return addPage.apply(page)
@@ -187,6 +194,7 @@ public final class MoveHandler {
                         ByteString.fromArrayUnsafe(page.next()),
                         0,
                         ByteString.emptyByteString(),
-                        page.isLast())));
+                        page.isLast(),
+                        chunk.restoreIds())));
     }
 }

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.split;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.MoveDetails;
+import org.uitto.internal.admin.CatalogQuery;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.Consistency;
 import org.uitto.text.internal.Durations;
@@ -44,6 +46,7 @@ public final class MoveRequest {
 
     // Steps run one after another, on any thread.
     private volatile int awaitedNumber = -1;
+    private volatile List<String> retiredParts = List.of();
     private volatile String progress = "nothing has moved, because its first group has not replied";
 
     /** @param log the group of the shared log to move to; empty for a group of its own */
@@ -150,7 +153,9 @@ public final class MoveRequest {
                 .thenCompose(voters -> log.map(group -> node.checks()
                                 .moves()
                                 .votersIfFit(group, Optional.empty())
-                                .thenApply(ofLog -> voters))
+                                .thenCompose(ofLog -> ofLog.isEmpty()
+                                        ? completedFuture(voters)
+                                        : readCatalog(group).thenApply(read -> voters)))
                         .orElse(completedFuture(voters)))
                 .thenCompose(voters -> voters.isEmpty()
                         ? completedFuture(Optional.empty())
@@ -161,6 +166,13 @@ public final class MoveRequest {
                                         current,
                                         Optional.of(splitFor(layout, voters, size)),
                                         size.entityCount()))));
+    }
+
+    private CompletionStage<Void> readCatalog(String group) {
+        return CatalogQuery.read(node.system(), node.ref(group), REQUEST_TIMEOUT)
+                .thenAccept(catalog -> retiredParts = catalog.orElseThrow(() -> new IllegalStateException(
+                                group + " is a single actor. Choose another name for the log"))
+                        .retired());
     }
 
     private CompletionStage<Map<String, String>> votersIfFit(String group) {
@@ -186,10 +198,18 @@ public final class MoveRequest {
         progress = "the " + (split.isMove() ? "move" : "split") + " that creates "
                 + GroupLayout.nameOf(key, split.number()) + " is in phase " + split.phase()
                 + ", and continues. Check that all members are up";
-        return plan.move().isEmpty()
-                ? completedFuture(Optional.empty())
-                : node.<GroupLayout>ask(
-                                key.group(), replyTo -> new SplitCommand.UpdateSplit<>(split, replyTo), REQUEST_TIMEOUT)
-                        .thenApply(current -> Optional.empty());
+        CompletionStage<GroupLayout> recorded = plan.move().isEmpty() ? completedFuture(plan.layout()) : record(split);
+        String group = GroupLayout.nameOf(key, split.number());
+        if (split.log().equals(log) && split.phase() == Split.Phase.PLANNED && retiredParts.contains(group)) {
+            // A log takes no name twice, so the move starts again with the next number.
+            awaitedNumber = -1;
+            recorded = recorded.thenCompose(
+                    planned -> record(split.cancelled(group + " was retired with an earlier type of this name")));
+        }
+        return recorded.thenApply(current -> Optional.empty());
+    }
+
+    private CompletionStage<GroupLayout> record(Split split) {
+        return node.ask(key.group(), replyTo -> new SplitCommand.UpdateSplit<>(split, replyTo), REQUEST_TIMEOUT);
     }
 }

@@ -119,7 +119,7 @@ public record MovePage(
         return bytes.length == 0 ? ClassShapes.NONE : ClassShapes.ofBytes(bytes, 0, bytes.length);
     }
 
-    private static <T> List<T> readList(Input input, Supplier<T> element) {
+    static <T> List<T> readList(Input input, Supplier<T> element) {
         return Stream.generate(element).limit(input.readVarInt(true)).toList();
     }
 

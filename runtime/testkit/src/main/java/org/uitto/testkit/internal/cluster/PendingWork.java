@@ -24,7 +24,8 @@ public record PendingWork(SimulatedCluster cluster, Operations operations) {
             int committedBefore = committedCount();
 
             for (String group : groups.get()) {
-                MessageStatus messages = cluster.join(operations.messages().status(group, REPLY_TIMEOUT));
+                MessageStatus messages =
+                        cluster.join(operations.messages().perGroup().status(group, REPLY_TIMEOUT));
                 if (messages.parkedCount() > 0) {
                     throw new DetectedBug(
                             DetectedBug.Kind.OTHER,

@@ -460,7 +460,7 @@ public final class ProgramWorkload implements Workload {
         if (!mayDrop || !program.has(Feature.MESSAGES)) {
             return false;
         }
-        var messages = operator().operations().messages();
+        var messages = operator().operations().messages().perGroup();
         boolean isFound = false;
         for (String group : cluster.commands().groupsOfType()) {
             for (MessageStatus.Problem problem : cluster.retry(

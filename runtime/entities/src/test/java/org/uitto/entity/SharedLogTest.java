@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -388,6 +389,13 @@ class SharedLogTest {
         assertEquals(Stream.of(1, 3, 3, 3).map(Purse.Changed::new).toList(), eventsOf(system, KEPT, EventOffset.NONE));
         assertInstanceOf(EventsGoneException.class, failureOf(() -> eventsOf(system, Purse.KEY, EventOffset.NONE)));
         assertEquals(List.of(new Purse.Changed(4)), eventsOf(system, Purse.KEY, afterFirst));
+        put(system, Purse.KEY, "bert", 5);
+        Function<EventOffset, List<Object>> ofAnna = after -> joined(Events.of(system)
+                .currentEventsByEntityId(Purse.KEY, "anna", after)
+                .<Object>map(envelope -> ((EntityEvent.Happened) envelope.event()).event())
+                .runWith(Sink.seq(), system));
+        assertEquals(List.of(new Purse.Changed(4)), ofAnna.apply(afterFirst));
+        assertInstanceOf(EventsGoneException.class, failureOf(() -> ofAnna.apply(EventOffset.NONE)));
 
         cluster.stop("a");
         ActorSystem<Void> keeping = start("a", "uitto.events.keep = all");

@@ -153,7 +153,7 @@ public abstract class RootCommand {
         } else {
             advice = "It may have taken effect, or may still do so.";
         }
-        return failure.getMessage() + ". " + advice;
+        return String.valueOf(failure.getMessage()).replaceFirst("\\.$", "") + ". " + advice;
     }
 
     static final class Version implements IVersionProvider {

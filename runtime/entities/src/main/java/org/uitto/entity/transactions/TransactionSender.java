@@ -149,11 +149,11 @@ final class TransactionSender {
     }
 
     private static ReplicationException notSent(Request request, String reason) {
-        return new ReplicationException.NotLeader("The transaction was not sent, because the log of "
+        return new ReplicationException.NotLeader("The transaction for "
                 + request.steps.stream()
                         .map(step -> step.type().name())
                         .distinct()
-                        .toList() + " is unknown: " + reason);
+                        .toList() + " was not sent: " + reason);
     }
 
     /** Returns false if a route is unknown. */

@@ -37,7 +37,7 @@ class UnavailableTypesTest {
                     .untilAsserted(() -> assertFails(
                             ReplicationException.NotLeader.class,
                             () -> transactions.run(tx -> tx.get(Clinic.Owner.KEY, "anna")),
-                            "The transaction was not sent",
+                            "The transaction for [Owner] was not sent",
                             "uitto upgrade"));
             assertFails(
                     ReplicationException.Rejected.class,

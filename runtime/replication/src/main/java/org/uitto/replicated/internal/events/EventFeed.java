@@ -228,7 +228,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 new GetEvents(request.firstIndex(), request.replyTo(), true, request.versions()),
                 request.part(),
                 Math.max(firstIndex, nextIndex));
-        return request.entityId().isEmpty()
+        // The index has only the events that the history retains.
+        return request.entityId().isEmpty() || !sharedLog().retains(request.part())
                 ? onRequest(reader)
                 : onEntityRequest(reader, InPart.keyOf(request.part(), request.entityId()));
     }

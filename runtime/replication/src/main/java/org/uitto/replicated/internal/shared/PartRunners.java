@@ -283,9 +283,11 @@ final class PartRunners {
         String reason = "This node cannot load " + row.name() + ", whose data is kept: "
                 + (GroupMemoryLimit.isOutOfMemory(cause)
                         ? "it does not fit into the heap. Restart the node with a larger -Xmx; see docs/operate/sizing.md."
-                        : (cause instanceof CodecException
-                                        ? cause.getMessage()
-                                        : ApplicationExceptionPolicy.describe(cause))
+                        : String.valueOf(
+                                                cause instanceof CodecException
+                                                        ? cause.getMessage()
+                                                        : ApplicationExceptionPolicy.describe(cause))
+                                        .replaceFirst("\\.$", "")
                                 + ". Roll the release back, or correct it; see docs/operate/releases.md.");
         failures.put(row.name(), reason);
         onEnded(row);

@@ -1,6 +1,7 @@
 package org.uitto.internal.admin;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +18,12 @@ import org.uitto.replicated.internal.shared.LogCommand;
 /** Reads the catalog of a shared log. Needs protocol version 7. */
 public final class CatalogQuery {
     private CatalogQuery() {}
+
+    /** Like {@link #read}, for the retired parts. */
+    public static CompletionStage<Optional<List<String>>> retiredParts(
+            ActorSystem<?> system, ActorRef<Object> proxy, Duration timeout) {
+        return read(system, proxy, timeout).thenApply(catalog -> catalog.map(LogCommand.PartNames::retired));
+    }
 
     /** Returns the parts as of a linearizable read; empty if {@code proxy} is that of an ordinary actor, which rejects the read. */
     public static CompletionStage<Optional<LogCommand.PartNames>> read(

@@ -693,6 +693,9 @@ abstract class MoveScenarios {
         stop("a");
         ClusterSharding.get(startSystem("a", empty)).init(Sequence.entity());
         join(move(system("a"), key, "own"));
+        assertTrue(failureOf(EntitySplitting.of(system("a")).split(key, 512, TIMEOUT))
+                .toString()
+                .contains("could repeat numbers"));
 
         assertEquals(
                 Sequence.SKIPPED_BY_RESTORE + 101,

@@ -159,7 +159,7 @@ public final class EntityCommands {
                 UpdateSplit.class,
                 wholeGroup(),
                 noOtherKeys(),
-                (host, table, command) -> host.splits().onUpdate(table, command));
+                (host, table, command) -> host.onUpdateSplit(table, command));
         this.<MoveSlices<Object>>defineEffect(
                 MoveSlices.class,
                 wholeGroup(),

@@ -17,11 +17,13 @@ import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Deleted;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.Split;
 import org.uitto.entity.StartEntity;
 import org.uitto.entity.internal.rebuild.EntityRecovery;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
 import org.uitto.entity.internal.routing.MoveCommand;
+import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.split.MoveHandler;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.EntityStore;
@@ -39,6 +41,7 @@ import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.entity.internal.view.index.IndexedViews;
 import org.uitto.entity.internal.view.index.ViewIndex;
 import org.uitto.entity.internal.view.index.ViewRowCheck;
+import org.uitto.entity.records.Sequence;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
@@ -50,10 +53,12 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.DeferredReply;
 import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.memory.HeapMonitor;
+import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * The state machine of a group that hosts all entities of a type, or those of some of its slices. It dispatches each command
@@ -245,6 +250,20 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         splits.readableUpTo(entities, EntityTypeKey.SLICES); // Rejects it once the type has moved.
         return Objects.requireNonNull(recentChanges, "Only a leader checks queries")
                 .handle(entities, command);
+    }
+
+    /** The new group of a split does not know the restores of its parent, for which a sequence may still have to skip numbers. */
+    Effect<EntityEvent, EntityTable> onUpdateSplit(EntityTable entities, SplitCommand.UpdateSplit<?> update) {
+        if (key.name().equals(Sequence.TYPE_NAME)
+                && update.split().phase() == Split.Phase.PLANNED
+                && !update.split().isMove()
+                && !invoker.restoreIdsIn(entities).isEmpty()) {
+            throw new RejectionException(
+                    Rejection.of(
+                            "Entity type " + key.name()
+                                    + " cannot be split after a restore or a recovery, because its sequences could repeat numbers. Keep its groups as they are."));
+        }
+        return splits.onUpdate(entities, update);
     }
 
     MoveHandler moves() {

@@ -169,10 +169,9 @@ public final class MoveRequest {
     }
 
     private CompletionStage<Void> readCatalog(String group) {
-        return CatalogQuery.read(node.system(), node.ref(group), REQUEST_TIMEOUT)
-                .thenAccept(catalog -> retiredParts = catalog.orElseThrow(() -> new IllegalStateException(
-                                group + " is a single actor. Choose another name for the log"))
-                        .retired());
+        return CatalogQuery.retiredParts(node.system(), node.ref(group), REQUEST_TIMEOUT)
+                .thenAccept(catalog -> retiredParts = catalog.orElseThrow(() ->
+                        new IllegalStateException(group + " is a single actor. Choose another name for the log")));
     }
 
     private CompletionStage<Map<String, String>> votersIfFit(String group) {

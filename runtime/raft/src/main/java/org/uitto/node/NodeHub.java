@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -194,6 +195,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     private final TimerScheduler<Message> timers;
     private final HubSetup setup;
+    private final Consumer<Contact> onUnknownCall;
     private final Map<Contact, List<PeerEnvelope>> batches = new HashMap<>();
     private final Map<GroupId, ActorRef<RaftInput>> hosted = new HashMap<>();
     private final Optional<WatchedLeaders> leaders;
@@ -205,8 +207,14 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private long lastTickNanos;
     private long activeNanos;
 
-    private NodeHub(ActorContext<Message> context, TimerScheduler<Message> timers, HubSetup setup, ClusterClock clock) {
+    private NodeHub(
+            ActorContext<Message> context,
+            TimerScheduler<Message> timers,
+            HubSetup setup,
+            ClusterClock clock,
+            Consumer<Contact> onUnknownCall) {
         super(context);
+        this.onUnknownCall = onUnknownCall;
         this.timers = timers;
         this.setup = setup;
         this.leaders = setup.noticesCrashes()
@@ -222,12 +230,17 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     /** Creates the hub of a node. */
     public static Behavior<Message> create(HubSetup setup) {
-        return Behaviors.setup(context -> create(setup, ClusterClock.get(context.getSystem())));
+        return Behaviors.setup(context -> create(setup, ClusterClock.get(context.getSystem()), from -> {}));
     }
 
-    /** Creates a hub that reports the peers' times of day to {@code clock}. */
-    public static Behavior<Message> create(HubSetup setup, ClusterClock clock) {
-        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new NodeHub(context, timers, setup, clock)));
+    /**
+     * Creates a hub that reports the peers' times of day to {@code clock}.
+     *
+     * @param onUnknownCall receives the nodes that address this one as a member of a group that it may not run. It must not block
+     */
+    public static Behavior<Message> create(HubSetup setup, ClusterClock clock, Consumer<Contact> onUnknownCall) {
+        return Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new NodeHub(context, timers, setup, clock, onUnknownCall)));
     }
 
     /** Returns a link to the hubs of {@code members} and of any other node in the cluster. */
@@ -292,6 +305,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     /** Drops messages for groups that are not, or not yet, hosted here. */
     private Behavior<Message> onMerged(Merged merged) {
         boolean fromLeader = false;
+        boolean isReported = false;
         for (PeerEnvelope envelope : merged.envelopes()) {
             ActorRef<RaftInput> raft = hosted.get(envelope.group());
             if (raft != null) {
@@ -301,6 +315,11 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
                     leaders.ifPresent(
                             watched -> watched.onHeartbeat(envelope.message().from(), envelope.contact()));
                 }
+            } else if (!isReported && envelope.senderInfo().group().isPresent()) {
+                isReported = true;
+                ReplicaAddress.parse(envelope.contact())
+                        .map(ReplicaAddress::contact)
+                        .ifPresent(onUnknownCall);
             }
         }
         return onClocks(() -> merged.envelopes().stream().findFirst().ifPresent(clocks::onEnvelope));
@@ -391,6 +410,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
     private Behavior<Message> onStillQuiescent(StillQuiescent keepAlive) {
         if (keepAlive.version() == AbsentMembers.PING) {
             absent.onPing(keepAlive.from(), setup.clock().getAsLong());
+            onUnknownCall.accept(keepAlive.from());
         } else if (quiescence.onVersion(keepAlive.from(), keepAlive.version(), activeNanos())) {
             acknowledge(keepAlive.from(), keepAlive.to(), keepAlive.version());
         } else {

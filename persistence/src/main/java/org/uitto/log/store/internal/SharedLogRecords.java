@@ -55,6 +55,15 @@ public final class SharedLogRecords extends LogJournalActor {
         return props(listId(node), isListed ? log.value() : REMOVED + log.value(), differs, done);
     }
 
+    /** Returns an actor that adds the list to {@code logs}, and stops. It writes nothing, so it may run beside another one. */
+    public static Props readList(NodeId node, Set<GroupId> logs, CompletableFuture<Void> done) {
+        Predicate<List<Object>> never = events -> {
+            events.forEach(each -> apply((String) each, logs));
+            return false;
+        };
+        return props(listId(node), "", never, done);
+    }
+
     /** Returns an actor that writes the {@link PartMarker} of a part, unless it is there or the type is being retired, and stops. */
     public static Props mark(String firstLogOfPart, CompletableFuture<Void> done) {
         PartMarker marker = new PartMarker();

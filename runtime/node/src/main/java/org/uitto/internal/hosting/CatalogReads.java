@@ -1,6 +1,7 @@
 package org.uitto.internal.hosting;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,6 +67,14 @@ final class CatalogReads {
                     });
         }
         return isRead;
+    }
+
+    /** Like {@link #ensureRead(GroupId, int)}, for all {@code logs} at once. */
+    boolean ensureRead(Collection<GroupId> logs, int typeNumber) {
+        return logs.stream()
+                .filter(log -> !ensureRead(log, typeNumber))
+                .toList()
+                .isEmpty();
     }
 
     /** Makes a log add parts. */

@@ -101,7 +101,7 @@ final class GroupBootstrap {
                         admin.census(),
                         group,
                         () -> needsReplies ? nodesOutside(bootstrap) : List.of(),
-                        address -> environment.registry().inventory().excludes(address, group),
+                        address -> placement.cannotHave(address, group),
                         settings.bootstrapDelay(),
                         environment::nanoTime)
                 .unless(node -> placement.mayShare(node, group));

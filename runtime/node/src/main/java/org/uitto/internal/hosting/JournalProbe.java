@@ -17,6 +17,8 @@ final class JournalProbe extends LogJournalActor {
     enum Contents {
         NEVER_WRITTEN,
         DELETED,
+        /** It has a {@link PartMarker}, and no entries. Only {@link #ofEntries} reports this. */
+        PART,
         /** It has events, or cannot be read. */
         EVENTS
     }
@@ -28,6 +30,7 @@ final class JournalProbe extends LogJournalActor {
     private final boolean needsEntries;
     private final CompletableFuture<Contents> result;
     private boolean hasEvents;
+    private boolean isPart;
     private int eventCount;
 
     private JournalProbe(String persistenceId, boolean needsEntries, CompletableFuture<Contents> result) {
@@ -40,7 +43,7 @@ final class JournalProbe extends LogJournalActor {
         return Props.create(JournalProbe.class, () -> new JournalProbe(persistenceId, false, result));
     }
 
-    /** Like {@link #props}, but a log without entries, or with only a completed {@link Tombstone} or a {@link PartMarker}, counts as deleted. */
+    /** Like {@link #props}, but a log without entries, or with only a completed {@link Tombstone}, counts as deleted. */
     static Props ofEntries(String logId, CompletableFuture<Contents> result) {
         return Props.create(JournalProbe.class, () -> new JournalProbe(logId, true, result));
     }
@@ -65,6 +68,7 @@ final class JournalProbe extends LogJournalActor {
 
     private void onEvent(Object event) {
         if (needsEntries && event instanceof PartMarker) {
+            isPart = true;
             return;
         }
         eventCount++;
@@ -83,7 +87,10 @@ final class JournalProbe extends LogJournalActor {
     }
 
     private void report() {
-        result.complete(hasEvents ? Contents.EVENTS : lastSequenceNr() > 0 ? Contents.DELETED : Contents.NEVER_WRITTEN);
+        result.complete(
+                hasEvents
+                        ? Contents.EVENTS
+                        : isPart ? Contents.PART : lastSequenceNr() > 0 ? Contents.DELETED : Contents.NEVER_WRITTEN);
         getContext().stop(getSelf());
     }
 

@@ -75,7 +75,8 @@ public final class LocalReplicaRunner {
         this.events = new EventSources(environment, hosted, proxies::contactsOf);
         Optional<NodeId> node = environment.settings().node();
         this.proxies = proxies;
-        this.placement = new TypePlacement(environment, this, proxies, admin.census());
+        this.names = new ClusterNameCheck(environment, admin.census());
+        this.placement = new TypePlacement(environment, this, proxies, admin.census(), names);
         node.ifPresent(self -> proxies.aliases().subscribe((part, log) -> {
             hosted.alias(part, log);
             placement.onChange(part);
@@ -85,7 +86,7 @@ public final class LocalReplicaRunner {
             hosted.removeAlias(part);
             placement.onChange(part);
         }));
-        this.names = new ClusterNameCheck(environment, admin.census());
+
         node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
         this.factory = node.map(self -> new ReplicaFactory(
                 environment, admin, names, hosted, supervisor, events, proxies, placement, listener));

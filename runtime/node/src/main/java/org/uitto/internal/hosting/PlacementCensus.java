@@ -29,10 +29,14 @@ record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
     /** Returns the logs that a node runs or stores. */
     Set<GroupId> logs() {
         return census.responsive().stream()
-                .filter(node -> node.version() >= ProtocolVersion.SEVENTH)
-                .flatMap(node -> node.copies().keySet().stream())
-                .filter(PlacementCensus::isLog)
+                .flatMap(node -> logsOn(node).stream())
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    static List<GroupId> logsOn(NodeCensus node) {
+        return node.copies().keySet().stream()
+                .filter(group -> node.version() >= ProtocolVersion.SEVENTH && isLog(group))
+                .toList();
     }
 
     /** Returns whether a node is known to have data of a group. */

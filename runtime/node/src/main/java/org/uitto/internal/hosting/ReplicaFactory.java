@@ -103,7 +103,7 @@ final class ReplicaFactory {
         this.bootstraps = new GroupBootstrap(environment, admin, names, placement);
         this.proxies = proxies;
         this.listener = listener;
-        this.hub = spawnBesideRemoting(environment, newHub(environment), Members.HUB);
+        this.hub = spawnBesideRemoting(environment, newHub(environment, placement.remoteLogs()), Members.HUB);
         this.startPermitter = spawnBesideRemoting(
                 environment,
                 StartPermitter.create(
@@ -124,7 +124,7 @@ final class ReplicaFactory {
                 Members.GROUPS);
     }
 
-    private static Behavior<NodeHub.Message> newHub(NodeEnvironment environment) {
+    private static Behavior<NodeHub.Message> newHub(NodeEnvironment environment, RemoteLogs remoteLogs) {
         UittoSettings settings = environment.settings();
         return NodeHub.create(
                 new HubSetup(
@@ -135,7 +135,8 @@ final class ReplicaFactory {
                         environment::nanoTime,
                         environment.newRandom(),
                         settings.detectsCrashes()),
-                environment.clock());
+                environment.clock(),
+                remoteLogs::onCall);
     }
 
     /**

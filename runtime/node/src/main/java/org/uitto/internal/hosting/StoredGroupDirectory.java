@@ -2,8 +2,9 @@ package org.uitto.internal.hosting;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +20,7 @@ import org.uitto.internal.hosting.JournalProbe.Contents;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.store.LogStore;
+import org.uitto.log.store.internal.SharedLogRecords;
 import org.uitto.node.GroupDirectory.Groups;
 
 /**
@@ -57,32 +59,50 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
                 .storedGroups(self)
                 .thenCompose(listed -> StageResults.all(groups.stream()
                         .filter(group -> listed.map(all -> all.contains(group)).orElse(true))
-                        .map(group -> hasData(group, 1)
-                                .thenApply(hasData -> Optional.of(group).filter(any -> hasData)))
+                        .map(group -> probe(group, 1)
+                                .thenApply(contents -> Optional.of(group).filter(any -> contents == Contents.EVENTS)))
                         .toList()))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
     }
 
+    /** A part's data is in a log, so the reply for one also has this node's logs. */
     private CompletionStage<Groups> withData(Set<GroupId> groups, boolean mayHaveMore) {
-        List<GroupId> found = new ArrayList<>();
-        CompletionStage<Void> all = completedFuture(null);
-        for (GroupId group : groups) {
-            all = all.thenCompose(done -> hasData(group, 1)).thenAccept(hasData -> {
-                if (hasData && found.size() < NodeRequests.MAX_GROUPS) {
-                    found.add(group);
-                }
-            });
-        }
-        return all.thenApply(done -> new Groups(found, mayHaveMore));
+        Map<GroupId, Contents> probed = new LinkedHashMap<>();
+        return probeAll(groups, probed)
+                .thenCompose(done -> probed.containsValue(Contents.PART)
+                        ? listedLogs().thenCompose(logs -> probeAll(logs, probed))
+                        : completedFuture(null))
+                .thenApply(done -> new Groups(
+                        probed.keySet().stream()
+                                .filter(group -> probed.get(group) == Contents.EVENTS)
+                                .limit(NodeRequests.MAX_GROUPS)
+                                .toList(),
+                        mayHaveMore));
     }
 
-    private CompletionStage<Boolean> hasData(GroupId group, int generation) {
+    private CompletionStage<Void> probeAll(Set<GroupId> groups, Map<GroupId, Contents> results) {
+        CompletionStage<Void> all = completedFuture(null);
+        for (GroupId group : groups) {
+            all = all.thenCompose(done -> probe(group, 1)).thenAccept(contents -> results.put(group, contents));
+        }
+        return all;
+    }
+
+    private CompletionStage<Set<GroupId>> listedLogs() {
+        Set<GroupId> logs = new TreeSet<>();
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        environment.spawn(SharedLogRecords.readList(self, logs, read), "uitto-probe-" + environment.nextIncarnation());
+        return read.thenApply(done -> logs);
+    }
+
+    /** Later generations of a log take precedence. */
+    private CompletionStage<Contents> probe(GroupId group, int generation) {
         CompletableFuture<Contents> probed = new CompletableFuture<>();
         environment.spawn(
                 JournalProbe.ofEntries(LogStore.persistenceId(group, self, generation), probed),
                 "uitto-probe-" + environment.nextIncarnation());
-        return probed.thenCompose(contents -> contents == Contents.DELETED
-                ? hasData(group, generation + 1)
-                : completedFuture(contents == Contents.EVENTS));
+        return probed.thenCompose(contents -> contents == Contents.DELETED || contents == Contents.PART
+                ? probe(group, generation + 1).thenApply(later -> later == Contents.EVENTS ? later : contents)
+                : completedFuture(contents));
     }
 }

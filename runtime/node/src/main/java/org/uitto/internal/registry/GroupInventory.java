@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Props;
 import org.uitto.balance.NodesStatus;
@@ -72,6 +73,11 @@ public final class GroupInventory {
                 .filter(node -> node.address().equals(address))
                 .toList();
         return !found.isEmpty() && found.stream().allMatch(node -> nodes.contains(node.id())) && isUnseen(group);
+    }
+
+    /** Returns the groups that other nodes have listed, and that match {@code filter}. */
+    public synchronized List<GroupId> groups(Predicate<GroupId> filter) {
+        return groups.stream().filter(filter).toList();
     }
 
     /** Returns whether no other node can have {@code group}. */

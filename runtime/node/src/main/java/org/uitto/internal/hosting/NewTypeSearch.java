@@ -1,0 +1,197 @@
+package org.uitto.internal.hosting;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.uitto.internal.census.Census;
+import org.uitto.internal.census.CensusScope;
+import org.uitto.internal.census.CensusTaker;
+import org.uitto.internal.census.Uncertainty;
+import org.uitto.internal.hosting.PlacedType.Phase;
+import org.uitto.log.GroupId;
+
+/** Searches the cluster for the types that have a configured log, and adds those that no node has. Used by the actor of the {@link TypePlacement}. */
+final class NewTypeSearch {
+    private static final Duration CENSUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration WARNING_DELAY = Duration.ofSeconds(15);
+
+    private final NodeEnvironment environment;
+    private final TypePlacement placement;
+    private final Aliases aliases;
+    private final TypeLookup lookup;
+    private final CensusTaker census;
+    private final CatalogReads catalogs;
+    private final RemoteLogs remoteLogs;
+    private final Map<GroupId, Long> startDelaysNanos = new ConcurrentSkipListMap<>();
+
+    /** The logs that the last census has shown. */
+    private Set<GroupId> seenLogs = Set.of();
+
+    /** The logs of which any census has shown data. */
+    private final Set<GroupId> logsWithData = new HashSet<>();
+
+    NewTypeSearch(
+            NodeEnvironment environment,
+            TypePlacement placement,
+            Proxies proxies,
+            CensusTaker census,
+            CatalogReads catalogs,
+            RemoteLogs remoteLogs) {
+        this.environment = environment;
+        this.placement = placement;
+        this.aliases = proxies.aliases();
+        this.lookup = proxies.lookup();
+        this.census = census;
+        this.catalogs = catalogs;
+        this.remoteLogs = remoteLogs;
+    }
+
+    /** Returns for how long the search has delayed the start of a log; 0 for any other group. For any thread. */
+    long startDelayNanos(GroupId group) {
+        return startDelaysNanos.getOrDefault(group, 0L);
+    }
+
+    boolean hasSeenData(GroupId log) {
+        return logsWithData.contains(log);
+    }
+
+    /** @param isComplete whether to read the journals, and to ask every replica. Otherwise it asks only the logs */
+    void takeCensus(List<PlacedType> asked, boolean isComplete) {
+        Set<GroupId> named = new TreeSet<>(seenLogs);
+        asked.forEach(placed -> named.add(placed.log()));
+        Set<String> nodes = new TreeSet<>(environment.registry().contacts());
+        nodes.add(environment.settings().self().orElseThrow().toString());
+        CompletionStage<Census> first = census.take(
+                nodes,
+                Census::currentMemberAddresses,
+                isComplete ? CensusScope.ALL : new CensusScope(false, named, false, 0),
+                CENSUS_TIMEOUT);
+        placement.await(
+                first.thenCompose(found -> {
+                    // A journal may be unable to list its groups, and the status of a started group shows whether it
+                    // has data.
+                    List<GroupId> unknown = asked.stream()
+                            .map(PlacedType::group)
+                            .filter(group -> found.responsive().stream()
+                                    .anyMatch(node -> isComplete
+                                            ? node.copyOf(group).isUnknownBecause(Uncertainty.JOURNAL_CANNOT_LIST)
+                                            : node.started().contains(group)))
+                            .toList();
+                    return unknown.isEmpty()
+                            ? first
+                            : census.take(
+                                    found.nodes().keySet(),
+                                    (isComplete ? CensusScope.ALL : new CensusScope(false, named, false, 0))
+                                            .naming(unknown),
+                                    CENSUS_TIMEOUT);
+                }),
+                found -> onCensus(asked, new PlacementCensus(found, placement::cannotHave), isComplete));
+    }
+
+    private void onCensus(List<PlacedType> asked, PlacementCensus found, boolean isComplete) {
+        seenLogs = found.logs();
+        seenLogs.stream().filter(found::hasData).forEach(logsWithData::add);
+        Set<GroupId> existing = new TreeSet<>(placement.logs().listed());
+        existing.addAll(remoteLogs.announced());
+        seenLogs.stream().filter(found::mayHaveData).forEach(existing::add);
+        List<PlacedType> ready = new ArrayList<>();
+        for (PlacedType placed : asked) {
+            found.logOf(placed.group()).ifPresent(log -> aliases.add(placed.group(), log));
+            if (!placement.isPending(placed) || aliases.logOf(placed.group()).isPresent()) {
+                continue;
+            } else if (found.hasData(placed.group())) {
+                placement.useOwnGroups(placed);
+                continue;
+            }
+            placed.phase = Phase.NEW;
+            Optional<String> obstacle =
+                    prepare(placed, found, existing).or(() -> found.obstacleToAdd(placed.group(), placed.log()));
+            if (obstacle.isEmpty() && isComplete && !found.isAbsent(placed.group())) {
+                obstacle = Optional.of(
+                        "a node cannot tell whether it has a group of that name. Check the nodes' journals");
+            }
+            obstacle.ifPresentOrElse(reason -> reportWaiting(placed, reason), () -> ready.add(placed));
+        }
+        // Only the leader continues, because the complete census is expensive in a large cluster.
+        ready.removeIf(placed -> !found.census()
+                .leaderOf(placed.log())
+                .orElseThrow()
+                .node()
+                .equals(environment.settings().node().orElseThrow()));
+        if (!ready.isEmpty() && !isComplete) {
+            takeCensus(ready, true);
+        } else if (!ready.isEmpty()) {
+            GroupId log = ready.get(0).log();
+            placement.await(
+                    catalogs.add(
+                            log,
+                            ready.stream()
+                                    .filter(placed -> placed.log().equals(log))
+                                    .map(placed -> placed.group().value())
+                                    .toList()),
+                    done -> {});
+        }
+    }
+
+    /** Takes this node's steps towards running a new type in its log, and returns what they wait for. */
+    private Optional<String> prepare(PlacedType placed, PlacementCensus found, Set<GroupId> existing) {
+        GroupId log = placed.log();
+        if (placement.logs().hasRetired(log, placed.group())) {
+            placed.refusal = "it was retired from " + log
+                    + ", which does not take a name twice. Rename the type, or give it another log or \"none\" in uitto.entities.shared-log-by-type";
+            placement.logs().detach(placed.type, Optional.empty());
+            return Optional.of(placed.refusal);
+        } else if (placed.isAttached) {
+            return unread(placed, existing);
+        }
+        Optional<String> obstacle = placement.logs().isStarted(log)
+                ? Optional.empty()
+                : found.obstacleToStart().or(() -> unread(placed, existing));
+        if (obstacle.isPresent()) {
+            return obstacle;
+        }
+        if (!placement.logs().isStarted(log)) {
+            startDelaysNanos.put(log, environment.nanoTime() - placed.sinceNanos);
+        }
+        placement.logs().start(log);
+        if (!found.hasData(log)) {
+            return found.obstacleToAdd(placed.group(), log);
+        } else if (!placement.logs().ensureListed(log)) {
+            return Optional.of("this node's journal has not stored the name of the log");
+        }
+        obstacle = unread(placed, existing);
+        if (obstacle.isEmpty()) {
+            placement.logs().attach(placed.type, log);
+            placed.isAttached = true;
+        }
+        return obstacle.or(() -> Optional.of("this node has only just started it"));
+    }
+
+    /** The configured log needs no read, because it adds no type twice. */
+    private Optional<String> unread(PlacedType placed, Set<GroupId> existing) {
+        List<GroupId> others =
+                existing.stream().filter(log -> !log.equals(placed.log())).toList();
+        return catalogs.ensureRead(others, placed.number)
+                        && aliases.logOf(placed.group()).isEmpty()
+                ? Optional.empty()
+                : Optional.of("one of " + others + " may have it, and has no leader. Start its members, or retire it");
+    }
+
+    private void reportWaiting(PlacedType placed, String reason) {
+        String text =
+                placed.group() + " is not added to " + placed.log() + " yet, so its commands wait: " + reason + ".";
+        lookup.setWaiting(placed.group(), Optional.of(text));
+        if ((placed.refusal != null || environment.nanoTime() - placed.sinceNanos >= WARNING_DELAY.toNanos())
+                && !reason.equals(placed.warning)) {
+            placed.warning = reason;
+            environment.log().warn("{}", text);
+        }
+    }
+}

@@ -3,18 +3,20 @@ package org.uitto.backup;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.shared.SharedLog;
 
 /**
  * Restore options.
@@ -82,18 +84,28 @@ public record RestoreChoice(
                 + alternative + ".");
     }
 
-    /** Only the first group of a type records its splits. An empty one would serve the entities of the others as empty. */
+    /** Only the first group of a type records its splits and moves. An empty one would serve the entities of the others as empty. */
     void requireFirstGroups(BackupSummary backup) throws UnusableBackupException {
-        for (GroupBackup group : backup.groups()) {
-            Optional<String> first = SliceOwners.typeOf(group.name())
-                    .map(SliceOwners::firstGroupOf)
-                    .filter(backup.missing()::contains)
-                    .filter(name -> backup.groups().stream()
-                            .noneMatch(copy -> copy.name().equals(name)));
-            if (first.isPresent() && !allowsMissingFirstGroup) {
+        Set<String> copied =
+                backup.groups().stream().map(GroupBackup::name).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> withParts = new TreeSet<>(copied);
+        copied.forEach(group -> withParts.addAll(backup.parts().getOrDefault(group, List.of())));
+        for (String group : allowsMissingFirstGroup ? Set.<String>of() : withParts) {
+            String first = SliceOwners.firstGroupOf(new GroupId(group)).value();
+            // A backup may not know the types of a log that it could not copy.
+            List<String> logs = backup.missing().stream()
+                    .filter(log ->
+                            !withParts.contains(first) && !copied.contains(log) && SharedLog.mayBeLog(new GroupId(log)))
+                    .filter(log ->
+                            backup.parts().getOrDefault(log, List.of(first)).contains(first))
+                    .toList();
+            if (!first.equals(group)
+                    && !copied.contains(first)
+                    && (backup.missing().contains(first) || !logs.isEmpty())) {
                 throw new UnusableBackupException(
-                        "The backup is partial: it has " + group.name() + ", but not " + first.get()
-                                + ", which records the splits of their type. The entities of that group, and of all groups that splits have created, would start empty. Use another backup or \"recover\", or accept this with --allow-missing-first-group.");
+                        "The backup is partial: it has " + group + ", but not " + first
+                                + (logs.isEmpty() ? "" : " in " + String.join(" or ", logs))
+                                + ", which records the splits and moves of their type. The entities of that group, and of all groups that splits and moves have created, would start empty. Use another backup or \"recover\", or accept this with --allow-missing-first-group.");
             }
         }
     }

@@ -143,4 +143,36 @@ class EntityTypeCopierTest {
         assertThrows(UnusableBackupException.class, () -> RestoreChoice.USUAL.requireFirstGroups(partial));
         new RestoreChoice(Map.of(), OptionalInt.empty(), true).requireFirstGroups(partial);
     }
+
+    private static void restore(List<String> groups, List<String> missing, Map<String, List<String>> parts)
+            throws IOException {
+        RestoreChoice.USUAL.requireFirstGroups(new BackupSummary(
+                new BackupLabel(1, "cluster", Instant.EPOCH, Optional.empty()),
+                groups.stream()
+                        .map(name -> new GroupBackup(
+                                name, "a", new TreeSet<>(), Optional.empty(), LogPosition.ZERO, 0, 0, 0))
+                        .toList(),
+                missing,
+                List.of(),
+                parts));
+    }
+
+    @Test
+    void theFirstGroupAndTheLaterOneMayBeInSharedLogs() throws IOException {
+        String log = "shared-main";
+        String other = "shared-other";
+
+        assertThrows(
+                UnusableBackupException.class,
+                () -> restore(List.of(log), List.of(FIRST), Map.of(log, List.of(SECOND))));
+        assertThrows(
+                UnusableBackupException.class,
+                () -> restore(List.of(SECOND), List.of(log), Map.of(log, List.of(FIRST))));
+        assertThrows(UnusableBackupException.class, () -> restore(List.of(SECOND), List.of(log), Map.of()));
+        assertThrows(
+                UnusableBackupException.class,
+                () -> restore(List.of(other), List.of(log), Map.of(log, List.of(FIRST), other, List.of(SECOND))));
+        restore(List.of(SECOND, log), List.of(other), Map.of(log, List.of(FIRST)));
+        restore(List.of(FIRST, log), List.of(other), Map.of(log, List.of(SECOND)));
+    }
 }

@@ -119,7 +119,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--allow-missing-first-group",
             description =
-                    "Restore a partial backup that lacks the first group of an entity type, although the groups that splits have created then start empty too.")
+                    "Restore a partial backup that lacks the first group of an entity type, although the groups that splits and moves have created then start empty too.")
     private boolean allowsMissingFirstGroup;
 
     private RestoreChoice choice() {

@@ -48,6 +48,7 @@ import org.uitto.backup.UnusableBackupException;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityErasure;
+import org.uitto.entity.EntityMoves;
 import org.uitto.events.EventsGoneException;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.log.GroupId;
@@ -224,6 +225,36 @@ class SharedLogBackupTest {
 
             assertEquals(List.of("kept"), events(system, KEPT));
             assertEquals(List.of("same id"), events(system, OTHER));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LOG, "entities-Kept"})
+    void aPartialBackupOfAMovedTypeNeedsTheGroupThatRecordsItsPlace(String first) throws IOException {
+        try (NotebookCluster original = cluster("original", first.equals(LOG) ? LINE : "", "a")) {
+            ActorSystem<Void> system = original.startAll(List.of(KEPT));
+            add(system, KEPT, "anna", "kept");
+            EntityMoves moves = EntityMoves.of(system);
+            join(
+                    first.equals(LOG)
+                            ? moves.toOwnGroup(key(KEPT), TIMEOUT)
+                            : moves.toSharedLog(key(KEPT), "main", TIMEOUT));
+            ActorSystem<Void> impatient = original.start("a", "uitto.proxy.give-up-after = 2 s", List.of(KEPT));
+            Waiting.waitAtMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> read(impatient, KEPT, "anna"), List.of("kept")::equals);
+            join(Raft.get(impatient).stop(first));
+            backUp(original, List.of(), "partial", Optional.empty());
+        }
+        try (NotebookCluster restored = cluster("restored", "", "x")) {
+            BackupChain chain = BackupChain.endingWith(folder.resolve("partial"));
+            RestoreChoice partial = new RestoreChoice(Map.of(), OptionalInt.empty(), false, true);
+
+            String refusal = assertThrows(
+                            UnusableBackupException.class, () -> Restore.to(restored.config("x", ""), chain, partial))
+                    .toString();
+
+            assertTrue(refusal.contains("it has entities2-Kept, but not entities-Kept"), refusal);
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param shipped the systems that had the bug
  * @param module the module to change
  * @param file the file to change, in that module's main sources
- * @param witness the detector: {@code seeds N}, {@code PRESET-seeds N [SCRIPT]} or {@code test CLASS}
+ * @param witness the detector: {@code seeds N}, {@code PRESET-seeds N [SCRIPT]} or {@code test CLASS[#METHOD]}
  * @param before the text to replace, which must occur exactly once
  * @param after the replacement
  */

@@ -1,6 +1,7 @@
 package org.uitto.mutation;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -30,7 +31,7 @@ public final class MutationDetector {
     /**
      * Runs the detector once.
      *
-     * @param arguments {@code seeds N}, {@code PRESET-seeds N [SCRIPT]} or {@code test CLASS}
+     * @param arguments {@code seeds N}, {@code PRESET-seeds N [SCRIPT]} or {@code test CLASS[#METHOD]}
      */
     public static void main(String[] arguments) throws ReflectiveOperationException, InterruptedException {
         String[] words = arguments[0].split(" ", -1);
@@ -46,7 +47,7 @@ public final class MutationDetector {
                         words[0].replace("-seeds", ""),
                         Long.parseLong(words[1]),
                         List.of(words).subList(2, words.length));
-            default -> byTest(Class.forName(words[1]));
+            default -> byTest(words[1]);
         };
         noticed.ifPresent(what -> System.out.println(NOTICED + what));
         System.exit(0); // Stops any threads that the mutant left running.
@@ -89,14 +90,15 @@ public final class MutationDetector {
         return Optional.empty();
     }
 
-    private static Optional<String> byTest(Class<?> test) {
+    private static Optional<String> byTest(String test) {
+        String type = test.replaceFirst("#.*", "");
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(selectClass(test))
+                .selectors(test.equals(type) ? selectClass(type) : selectMethod(test))
                 .build();
         SummaryGeneratingListener summary = new SummaryGeneratingListener();
         LauncherFactory.create().execute(request, summary);
         return summary.getSummary().getFailures().stream()
-                .map(failure -> test.getSimpleName() + ", "
+                .map(failure -> type.substring(type.lastIndexOf('.') + 1) + ", "
                         + failure.getTestIdentifier().getDisplayName().replace("()", ""))
                 .sorted()
                 .findFirst();

@@ -247,6 +247,46 @@ class SharedLogTest {
 
     @Test
     @Tag("thorough")
+    void aSuspendedTypeKeepsItsEventsBeyondTheLog() {
+        create(LINE + "uitto.snapshot.retained-log-bytes = 1 B", List.of("a"));
+        put(start("a", ""), KEPT, "anna", 1);
+        cluster.stop("a");
+        ActorSystem<Void> lacking = cluster.startNode("a");
+        ClusterSharding.get(lacking).init(Purse.entity());
+        for (int i = 0; i < 3; i++) {
+            put(lacking, Purse.KEY, "anna", 2);
+            snapshot("a");
+        }
+        cluster.stop("a");
+
+        assertEquals(List.of(new Purse.Changed(1)), eventsOf(start("a", ""), KEPT, EventOffset.NONE));
+    }
+
+    /** The delay lets the leader of an existing log reach the replica, so it must not pass before that has started. */
+    @Test
+    @Tag("thorough")
+    void aNewLogGetsItsBootstrapDelayAfterALongSearch() {
+        Duration delay = Duration.ofSeconds(10);
+        create("uitto.entities.shared-log-by-type.Purse = first", List.of("a", "b"));
+        List.of("a", "b")
+                .forEach(node -> ClusterSharding.get(cluster.startNode(node)).init(Purse.entity()));
+        put(cluster.system("a"), Purse.KEY, "anna", 1);
+        List.of("a", "b").forEach(cluster::stop);
+        ActorSystem<Void> system =
+                startWithoutMembers("a", LINE + "uitto.raft.bootstrap-delay = " + delay.toSeconds() + " s");
+        // The search waits for a leader of the first log.
+        Waiting.await().during(delay).until(() -> !Raft.get(system).groups().contains(LOG));
+        long searchEndNanos = System.nanoTime();
+
+        startWithoutMembers("b", LINE);
+        put(system, KEPT, "anna", 1);
+
+        Duration waited = Duration.ofNanos(System.nanoTime() - searchEndNanos);
+        assertTrue(waited.compareTo(delay.minusSeconds(1)) >= 0, waited::toString);
+    }
+
+    @Test
+    @Tag("thorough")
     void aLeaderThatLacksATypeHandsOverToOneThatHasIt() {
         create(LINE, NODES);
         NODES.forEach(node -> start(node, ""));

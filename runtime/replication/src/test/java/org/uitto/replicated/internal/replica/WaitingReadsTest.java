@@ -1,0 +1,85 @@
+package org.uitto.replicated.internal.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import com.typesafe.config.ConfigFactory;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.protocol.CommandTraceContexts;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.ProxyInput;
+import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
+import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
+import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
+import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
+import org.uitto.replicated.internal.shared.SharedAddressing;
+import org.uitto.replicated.internal.shared.SharedLog;
+import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
+import org.uitto.replicated.internal.state.ReplicaSettings;
+
+class WaitingReadsTest {
+    private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
+
+    @AfterEach
+    void end() {
+        kit.shutdownTestKit();
+    }
+
+    /** Returns the error code with which a replica that has this state postpones a read. */
+    @SuppressWarnings("unchecked")
+    private ErrorCode postponedWith(Object state) {
+        var machine = (StateMachine<Object, Object, Object>) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {StateMachine.class},
+                (self, method, arguments) -> method.getName().equals("emptyState") ? state : null);
+        var applied =
+                new CommittedState<>(machine, EntityAddressing.NONE, new ValueCodec(kit.system()), omission -> {});
+        TestProbe<ProxyInput> proxy = kit.createTestProbe();
+        var settings = new ReplicaSettings(10, 1 << 20, 1_000, 1_000, 1 << 20, Duration.ofHours(1), 10);
+        var limits = new EventAndReplySizeLimits(settings, LargeMessages.get(kit.system()));
+
+        new WaitingReads<>(
+                        applied,
+                        (any, command) -> fail(),
+                        applied.codec(),
+                        settings,
+                        limits,
+                        () -> 0,
+                        () -> {},
+                        Runnable::run,
+                        command -> Optional.empty(),
+                        () -> false)
+                .postpone(new ReadBatch(
+                        proxy.ref(),
+                        1,
+                        1,
+                        0,
+                        new LocalCommands(List.of("read"), CommandTraceContexts.NONE),
+                        false,
+                        true));
+
+        return ((Failed) proxy.expectMessageClass(ReadResults.class).results().get(0)).code();
+    }
+
+    /** The read of a shared type may be for an entity, so it must not fail as a missing view. */
+    @Test
+    void aSharedLogPostponesAReadBecauseItsTypeIsStarting() {
+        SharedLog log = new SharedLog(new SharedAddressing(part -> EntityAddressing.NONE), parts -> {});
+
+        assertEquals(ErrorCode.PART_STARTING, postponedWith(Inside.emptyState(log.behavior())));
+        assertEquals(ErrorCode.VIEW_BUILDING, postponedWith("ordinary"));
+    }
+}

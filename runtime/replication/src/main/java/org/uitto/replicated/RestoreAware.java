@@ -8,7 +8,8 @@ import java.util.List;
  */
 public interface RestoreAware {
     /**
-     * Receives the ids of the group's latest 100 restores and recoveries, oldest first, before each command. Those from before a move of the type precede them, but not those from before a split. The command handler may use them, and
+     * Receives the ids of the group's latest 100 restores and recoveries, oldest first, before each command. Those from before a move
+     * of the type precede them. A type that has any cannot be split. The command handler may use them, and
      * persist an event about them. The event handler must not.
      */
     void onRestores(List<Integer> ids);

@@ -41,7 +41,6 @@ import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.entity.internal.view.index.IndexedViews;
 import org.uitto.entity.internal.view.index.ViewIndex;
 import org.uitto.entity.internal.view.index.ViewRowCheck;
-import org.uitto.entity.records.Sequence;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
@@ -252,16 +251,16 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 .handle(entities, command);
     }
 
-    /** The new group of a split does not know the restores of its parent, for which a sequence may still have to skip numbers. */
+    /** The new group of a split does not know the restores of its parent, to which a {@link RestoreAware} entity may still have to react. */
     Effect<EntityEvent, EntityTable> onUpdateSplit(EntityTable entities, SplitCommand.UpdateSplit<?> update) {
-        if (key.name().equals(Sequence.TYPE_NAME)
-                && update.split().phase() == Split.Phase.PLANNED
+        if (update.split().phase() == Split.Phase.PLANNED
                 && !update.split().isMove()
-                && !invoker.restoreIdsIn(entities).isEmpty()) {
+                && !invoker.restoreIdsIn(entities).isEmpty()
+                && definition.isRestoreAware()) {
             throw new RejectionException(
                     Rejection.of(
                             "Entity type " + key.name()
-                                    + " cannot be split after a restore or a recovery, because its sequences could repeat numbers. Keep its groups as they are."));
+                                    + " cannot be split after a restore or a recovery, because its entities could miss that restore, and a sequence could repeat numbers. Keep its groups as they are."));
         }
         return splits.onUpdate(entities, update);
     }

@@ -24,13 +24,13 @@ import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.ViewReader;
-import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReadToken;
+import org.uitto.replicated.internal.part.TransactionScope;
 
 /**
  * The entry point to entities: millions of small replicated actors, hosted by one or a few Raft groups per entity type.

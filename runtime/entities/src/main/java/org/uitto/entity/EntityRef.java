@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
-import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.replicated.AskableRef;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EntityType;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.Immutable;
+import org.uitto.replicated.internal.part.TransactionScope;
 
 /**
  * A reference to an entity. The entity need not exist: one without events is in its empty state. References to the same
@@ -63,11 +63,7 @@ public final class EntityRef<Command>
     }
 
     private ActorRef<EntityCommand<Command>> host() {
-        if (TransactionScope.isInside()) {
-            throw new IllegalStateException(
-                    "A command for " + this
-                            + " would bypass the transaction, and be repeated with each attempt. Use the methods of tx, or send it after the transaction.");
-        }
+        TransactionScope.requireOutside(this);
         EntityTypeRouter known = router;
         if (known == null) {
             known = groups();

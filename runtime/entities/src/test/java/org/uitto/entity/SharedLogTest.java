@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -410,6 +411,15 @@ class SharedLogTest {
         ClusterSharding.get(system).init(Purse.entity());
 
         assertEquals(6, put(system, Purse.KEY, "anna", 1));
+    }
+
+    @Test
+    void initRefusesAnInvalidCacheSize() {
+        create(LINE + "uitto.entities.awake = 0", List.of("a"));
+
+        assertTrue(assertThrows(ConfigurationException.class, () -> start("a", ""))
+                .toString()
+                .contains("uitto.entities.awake"));
     }
 
     @Test

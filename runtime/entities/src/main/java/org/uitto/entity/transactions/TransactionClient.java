@@ -19,9 +19,9 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.routing.EntityNode;
-import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.idempotency.ResultCodec;
+import org.uitto.replicated.internal.part.TransactionScope;
 
 /** The shared state of the transactions of one process. Thread-safe. */
 final class TransactionClient implements Extension {

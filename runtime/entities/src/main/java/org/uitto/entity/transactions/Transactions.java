@@ -10,12 +10,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
 import org.uitto.entity.internal.routing.EntityNode;
-import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.internal.effect.KeyScope;
 import org.uitto.replicated.internal.effect.KeyedCommand;
-import org.uitto.replicated.internal.protocol.DeadlockDetector;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.part.TransactionScope;
 
 /**
  * Runs transactions across the entities and records of one shared log, on any node or client. They are strictly serializable, and their events, timers, unique keys and
@@ -133,7 +133,7 @@ public final class Transactions {
      */
     public <R> R run(Function<Transaction, R> function) {
         requireNotNested();
-        if (DeadlockDetector.isInReplica()) {
+        if (StateMachineContext.isOnReplicaThread()) {
             throw new IllegalStateException(
                     "A handler or a side effect cannot run a transaction, because its log handles nothing while it waits."
                             + " Use thenSend, or run the transaction in the caller; see docs/guide/transactions.md.");

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
-import org.uitto.entity.internal.transaction.TransactionScope;
 import org.uitto.entity.records.RecordCommand;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.replicated.internal.part.TransactionScope;
 
 /** The writes of one attempt, and their replies. Not thread-safe. */
 final class WriteSteps implements Writes {
@@ -101,8 +102,19 @@ final class WriteSteps implements Writes {
                 throw new IllegalStateException(
                         "The transaction had no effect, because its function has returned a future, whose steps would miss the commit."
                                 + " Add all steps before the function returns, and use runAsync if the caller must not block.");
+            } else if (result instanceof scala.util.Failure<?> failed && !steps.isEmpty()) {
+                throw new IllegalStateException(
+                        "The transaction had no effect, because its function has returned a Failure after a write. Put the Try around the transaction.",
+                        failed.exception());
             }
             return result;
+        } catch (Throwable thrown) {
+            if (ApplicationExceptionPolicy.contain(thrown) instanceof scala.util.control.ControlThrowable
+                    && !steps.isEmpty()) {
+                throw new IllegalStateException(
+                        "The transaction had no effect, because return or break has left its function after a write. Let the function end with its result.");
+            }
+            throw thrown;
         } finally {
             TransactionScope.set(wasInside);
             isClosed = true;

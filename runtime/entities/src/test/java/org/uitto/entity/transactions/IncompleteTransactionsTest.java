@@ -9,6 +9,7 @@ import static org.uitto.entity.transactions.TransactionCluster.failureOf;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.pekko.Done;
@@ -21,7 +22,9 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityErasure;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.HashCodeNoEnvelopeMessageExtractor;
 import org.uitto.entity.Key;
+import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.View;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
@@ -86,6 +89,38 @@ class IncompleteTransactionsTest {
                     for (int i = 0; i < Writes.MAX_STEPS; i++) {
                         tx.tell(anna, new Credit(1));
                     }
+                }));
+    }
+
+    @Test
+    void aFailureOrAnEarlyReturnOfScalaAborts() {
+        assertAborts(
+                IllegalStateException.class,
+                "Put the Try around",
+                tx -> new scala.util.Failure<>(new ArithmeticException()));
+        assertAborts(IllegalStateException.class, "return or break", tx -> {
+            scala.util.Try<Object> jump = new scala.util.Failure<>(new scala.runtime.NonLocalReturnControl<>(tx, 1));
+            return jump.get();
+        });
+    }
+
+    @Test
+    void theReferenceOfATypeCannotBypassTheTransaction() {
+        ClusterSharding sharding = ClusterSharding.get(cluster.client);
+        ActorRef<Object> region = sharding.init(Account.entity()).unsafeUpcast();
+        ActorRef<Object> extracting = sharding.init(Account.entity()
+                        .withMessageExtractor(new HashCodeNoEnvelopeMessageExtractor<Account.Command>(1) {
+                            @Override
+                            public String entityId(Account.Command command) {
+                                return "anna";
+                            }
+                        }))
+                .unsafeUpcast();
+
+        Map.of(region, new ShardingEnvelope<>("anna", new Credit(1)), extracting, new Credit(1))
+                .forEach((ref, command) -> assertAborts(IllegalStateException.class, "would bypass", tx -> {
+                    ref.tell(command);
+                    return Done.done();
                 }));
     }
 

@@ -101,6 +101,8 @@ public final class EntityInspector<Command> {
      * @throws ConfigurationException if its declared classes cannot be serialized
      */
     public List<Class<?>> hostedClasses() {
+        var unused =
+                CacheBudget.get(system); // A shared type starts later, when an invalid setting could only be logged.
         if (example != null) {
             requireSerializable(example);
             return classesOf(example);

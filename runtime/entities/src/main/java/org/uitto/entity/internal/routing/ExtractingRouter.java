@@ -7,6 +7,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.ShardingMessageExtractor;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.internal.part.TransactionScope;
 
 /** Puts messages into envelopes on the sender's thread, so that they stay in order with those sent through an {@code EntityRef}. */
 record ExtractingRouter<E>(ActorSystem<?> system, ShardingMessageExtractor<E, ?> extractor, ActorRef<Object> host)
@@ -18,6 +19,7 @@ record ExtractingRouter<E>(ActorSystem<?> system, ShardingMessageExtractor<E, ?>
             host.tell(message);
             return;
         }
+        TransactionScope.requireOutside(host.path().name());
         try {
             String id = extractor.entityId((E) message);
             if (id != null) {

@@ -14,6 +14,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.codec.CommandFieldCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
+import org.uitto.replicated.internal.protocol.DeadlockDetector;
 
 /**
  * The services that a replica provides to its {@link StateMachine}.
@@ -101,5 +102,10 @@ public record StateMachineContext(
                 isDisputed,
                 listener,
                 storage);
+    }
+
+    /** Returns whether the calling thread runs a state machine or one of its side effects. */
+    public static boolean isOnReplicaThread() {
+        return DeadlockDetector.isInReplica();
     }
 }

@@ -25,7 +25,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.ReplicaScheduler;
+import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.TransactionScope;
 import org.uitto.text.internal.Durations;
 import scala.runtime.BoxedUnit;
 
@@ -106,6 +108,9 @@ public final class CommandRouter {
                         (from, message) -> {
                             // Messages such as PoisonPill must not stop the router.
                             if (!(message instanceof AutoReceivedMessage)) {
+                                if (message instanceof Envelope) {
+                                    TransactionScope.requireOutside(name);
+                                }
                                 receiver.accept(message);
                             }
                             return BoxedUnit.UNIT;
@@ -170,6 +175,7 @@ public final class CommandRouter {
     /** Sends the buffered commands, except those that would return to the proxy that has refused them. */
     private void release(Routes next) {
         releaseCount++;
+        boolean wasInside = TransactionScope.set(false); // A transaction's thread may release the commands of others.
         for (Held each : takeAll()) {
             next.route(each.message(), (destination, message) -> {
                 if (requireNonNull(destination).equals(each.refusedBy())) {
@@ -179,6 +185,7 @@ public final class CommandRouter {
                 }
             });
         }
+        TransactionScope.set(wasInside);
         routes = next; // Set last, so that a sender that sees it cannot overtake buffered messages.
         if (!refused.isEmpty()) {
             ActorRef<Object> proxy = requireNonNull(refused.element().refusedBy());

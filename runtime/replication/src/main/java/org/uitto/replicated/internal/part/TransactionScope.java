@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.transaction;
+package org.uitto.replicated.internal.part;
 
 /** Marks the threads that run the function of a transaction, so that a command which would bypass it is refused. */
 public final class TransactionScope {
@@ -13,9 +13,18 @@ public final class TransactionScope {
         return isUsed && IS_INSIDE.get();
     }
 
+    /** Refuses a command for {@code receiver} inside the function of a transaction. */
+    public static void requireOutside(Object receiver) {
+        if (isInside()) {
+            throw new IllegalStateException(
+                    "A command for " + receiver
+                            + " would bypass the transaction, and be repeated with each attempt. Use the methods of tx, or send it after the transaction.");
+        }
+    }
+
     /** Sets whether this thread runs such a function, and returns whether it did. */
     public static boolean set(boolean isInside) {
-        if (!isUsed) {
+        if (isInside && !isUsed) {
             isUsed = true;
         }
         boolean before = IS_INSIDE.get();

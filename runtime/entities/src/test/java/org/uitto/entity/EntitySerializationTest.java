@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.typesafe.config.ConfigFactory;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -19,15 +21,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.entity.internal.routing.MoveCommand;
+import org.uitto.entity.internal.storage.CopyState;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.EntityTimerDeadline;
 import org.uitto.entity.internal.storage.ImportOffset;
+import org.uitto.entity.internal.storage.MoveDetails;
+import org.uitto.entity.internal.storage.MovePage;
+import org.uitto.entity.internal.storage.MovePageReader;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.internal.testing.LayoutCheck;
 import org.uitto.internal.testing.Seeds;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.VersionDifferences;
 
 /** Golden bytes of the entity host's commands, replies, events and snapshots. A changed format needs a new Kryo id. */
 class EntitySerializationTest {
@@ -91,6 +101,98 @@ class EntitySerializationTest {
     @MethodSource("values")
     void matchesTheGoldenBytes(Object value, int id, String hex) throws KryoSerializationException {
         check.golden(value, id, hex);
+    }
+
+    private static final Split MOVE =
+            new Split(1, 0, 0, 1024, Split.Phase.CUTTING, Map.of("a", "h:1"), new MoveDetails(3, "lg", 4, 5, "no"));
+    private static final String MOVE_HEX = "010000800841" + "01" + "8261" + "683ab1" + "0300000000000000" + "6ce7"
+            + "0400000000000000" + "0500000000000000" + "6eef";
+
+    static Stream<Arguments> valuesOfAMove() {
+        ActorRef<Object> ref = ActorRefResolver.get(KIT.system()).resolveActorRef("pekko://s@h:1/user/p#1");
+        MoveCommand.Progress progress = new MoveCommand.Progress(3, new byte[] {7}, 4, 5, true, 6);
+        String progressHex = "06" + "06" + "0b0107" + "080a010c";
+        MoveCommand.Chunk chunk = new MoveCommand.Chunk(new byte[] {7}, 4, 5, new byte[] {8, 9}, true);
+        String chunkHex = "05" + "0b0107" + "080a" + "0b020809" + "01";
+        return Stream.of(
+                Arguments.of(MOVE, 480, MOVE_HEX),
+                Arguments.of(new GroupLayout(1, List.of(MOVE)), 481, "0202" + "3301" + "e103" + MOVE_HEX),
+                Arguments.of(new EntityEvent.SplitUpdated(MOVE), 488, "01" + "e103" + MOVE_HEX),
+                Arguments.of(new MoveCommand.Measure<>(ref.narrow()), 860, "01" + REF),
+                Arguments.of(new MoveCommand.Size(1, 2, 3), 861, "03020406"),
+                Arguments.of(new MoveCommand.GetProgress<>(ref.narrow()), 862, "01" + REF),
+                Arguments.of(progress, 863, progressHex),
+                Arguments.of(
+                        new MoveCommand.SendChunk<>(1, 3, progress, ref.narrow()),
+                        864,
+                        "040206" + "e006" + progressHex + REF),
+                Arguments.of(chunk, 865, chunkHex),
+                Arguments.of(
+                        new MoveCommand.WriteChunk<>(3, chunk, ref.narrow()), 866, "0306" + "e206" + chunkHex + REF),
+                Arguments.of(new EntityEvent.ChunkCopied(3, chunk), 867, "0206" + "e206" + chunkHex));
+    }
+
+    /** Some have arrays, so what was read is compared by its bytes. */
+    @ParameterizedTest
+    @MethodSource("valuesOfAMove")
+    void aValueOfAMoveMatchesTheGoldenBytes(Object value, int id, String hex) throws KryoSerializationException {
+        byte[] bytes = HexFormat.of().parseHex(hex);
+
+        assertEquals(hex, hexOf(value));
+        assertEquals(id, codec.idOf(value));
+        assertEquals(hex, hexOf(codec.fromBytes(id, bytes, 0, bytes.length)));
+        check.truncations(value);
+    }
+
+    private static String hexOf(Object value) throws KryoSerializationException {
+        return HexFormat.of().formatHex(codec.toBytes(value));
+    }
+
+    /** The state of the new group of a move, before any entity, without its {@link CopyState}. */
+    private static final String NEW_GROUP_HEX = "8108" + "0101008008" + "00" + "00".repeat(2 * 1024) + "00";
+
+    private static EntityTable newGroup() {
+        return EntityTable.none(codec, new SliceRange(1, 1, 0, 1024));
+    }
+
+    @Test
+    void theProgressOfACopyPrecedesTheState() {
+        CopyState copy = new CopyState(3, ByteString.fromInts(7), 4, ByteString.fromInts(8, 9), true);
+
+        check.golden(
+                newGroup().withSplitState(SplitState.NONE.withCopy(copy)),
+                227,
+                "8708" + "0300000000000000" + "0107" + "0400000000000000" + "020809" + "01" + NEW_GROUP_HEX);
+    }
+
+    @Test
+    void aVacatedGroupHasOnlyTheLayoutAndTheHandover() {
+        EntityTable vacated = EntityTable.none(codec, new SliceRange(0, 1, 0, 0))
+                .withSplitState(new SplitState(List.of(MOVE), newGroup(), null));
+
+        check.golden(vacated, 227, "8108" + "00010000" + "01" + MOVE_HEX + "01" + NEW_GROUP_HEX);
+    }
+
+    @Test
+    void aPageOfAMoveMatchesTheGoldenBytes() throws KryoSerializationException {
+        int slice = Purse.KEY.sliceOf("a");
+        EntityTable entities = newGroup()
+                .with(slice, "a", null, new EntityRecord(new Purse.Coins("a", 1, false)))
+                .withMailboxAfter(new EntityEvent.Remembered("a", true))
+                .withMailboxAfter(new EntityEvent.Stashed("a", 2, StoredValue.of(codec.rest(new Purse.Changed(3)))));
+        String hex = "00" + "01" + "1a01b7090003086f776e65f205616d6f756ef40069734275726ef4" // Schemas
+                + "01" + "0401a40061" + "0b01000000b8090382610200" // Rows
+                + "02" + "82610000" + "826102" + "0d0801b50900010562f9b6090106" // Mailbox items
+                + "00" + "01";
+
+        MovePage page = MovePageReader.read(entities, entities, new byte[0], codec)
+                .toCompletableFuture()
+                .join();
+
+        assertEquals(hex, HexFormat.of().formatHex(page.toBytes()));
+        EntityTable copy = MovePage.ofBytes(HexFormat.of().parseHex(hex))
+                .addTo(newGroup(), codec, new VersionDifferences<>(), (table, id) -> table);
+        assertEquals(hexOf(entities), hexOf(copy));
     }
 
     /** Two entities in slice {@code 1}, one active and one passivated. */

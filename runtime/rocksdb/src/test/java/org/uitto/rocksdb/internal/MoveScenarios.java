@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,8 +65,12 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Key;
 import org.uitto.entity.RebuildReport;
+import org.uitto.entity.Split;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.storage.MoveDetails;
 import org.uitto.entity.internal.storage.MovePage;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
@@ -90,6 +95,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.release.ReleaseId;
 
 /** Moves entity types on real nodes. A subclass selects the store. */
 @Timeout(280)
@@ -644,6 +650,54 @@ abstract class MoveScenarios {
         join(move(system, BOX, "main"));
         assertEquals(List.of("1", "2"), items(system, BOX, "anna"));
         assertRefused("uitto move Box --to own", EntitySplitting.of(system).split(BOX, 512, TIMEOUT));
+    }
+
+    @Test
+    void aMoveIsRefusedIfASecondCopyWouldNotFit() {
+        create("", List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        join(add(system, "anna", "1"));
+        EntityNode node = new EntityNode(system);
+        MoveDetails petabyte = new MoveDetails(1, "shared-main", 1L << 50, ReleaseId.of(system), "");
+        Split move = new Split(1, 0, 0, EntityTypeKey.SLICES, Split.Phase.PLANNED, Map.of("a", address("a")), petabyte);
+
+        join(node.<GroupLayout>ask(BOX.group(), replyTo -> new SplitCommand.UpdateSplit<>(move, replyTo), TIMEOUT));
+
+        Waiting.waitAtMost(TIMEOUT).until(() -> layout(system).pending().isEmpty());
+        Split ended = layout(system).splits().get(0);
+        assertEquals(Split.Phase.CANCELLED, ended.phase());
+        String refusal = Objects.requireNonNull(ended.move()).refusal();
+        assertTrue(
+                refusal.matches(
+                        storeOf("a").equals("disk")
+                                ? "node a needs about 3221225472 MiB of free space in .*, and has \\d+ MiB. Enlarge the disk"
+                                : "node a would reach its memory limit .* 1073741824 MiB. Raise -Xmx, or use the disk store"),
+                refusal);
+        assertEquals(2, join(add(system, "anna", "2")));
+        join(move(system, BOX, "main"));
+        assertEquals(List.of("1", "2"), items(system, BOX, "anna"));
+    }
+
+    @Test
+    void aMoveIsRefusedWhileANodeIsAtItsLimit() {
+        create("", List.of("a"));
+        join(add(start("a", ""), "anna", "1"));
+        stop("a");
+        // The node measures its heap once that exceeds the limit by 2 %.
+        byte[] ballast = new byte[(int) (Runtime.getRuntime().maxMemory() / 30)];
+        ActorSystem<Void> full = start(
+                "a",
+                storeOf("a").equals("disk") ? "uitto.store.min-free-space = 1 PiB" : "uitto.memory.limit = \"1%\"");
+
+        Waiting.waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> join(Raft.get(full).operations().status(BOX.group(), address("a"), TIMEOUT))
+                        .memoryLimit()
+                        .isPresent());
+
+        assertRefused("entities-Box is short of memory or disk space", move(full, BOX, "main"));
+        assertEquals(List.of(), layout(full).splits());
+        Reference.reachabilityFence(ballast);
     }
 
     @Test

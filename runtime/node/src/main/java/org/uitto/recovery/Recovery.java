@@ -3,9 +3,12 @@ package org.uitto.recovery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +31,7 @@ import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 import org.uitto.recovery.internal.RecoveryAgent;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.shared.SharedLog;
 
 /**
  * Disaster recovery: restarts a replicated actor from the surviving nodes' data after a majority of its nodes is
@@ -134,6 +138,7 @@ public final class Recovery {
     /**
      * Executes {@code plan}, provided that the survivors' data has not changed since. The lost nodes are then no longer
      * members, and stop if they come back. A group of entities is {@linkplain #reconcile reconciled} with the other groups of its type.
+     * Its recovery is refused while the group that a move may have given its entities has to be recovered first.
      *
      * @param timeout how long to wait until all survivors have the data of the first
      */
@@ -160,13 +165,13 @@ public final class Recovery {
     }
 
     /**
-     * Repeats the splits that a recovery has lost, in the entity types of {@code actors}. If two groups have the same slices, the earlier group drops
+     * Repeats the splits and moves that a recovery has lost, in the entity types of {@code actors}. If two groups have the same slices, the earlier group drops
      * its entities of these slices. Call it after the last recovery, and after one that was interrupted.
      *
      * @return the problems that remain, as from {@link #checkSlices}
      */
     public CompletionStage<List<String>> reconcile(Collection<String> actors) {
-        return forEachType(actors, type -> access.contactsOf(new GroupId(SliceOwners.firstGroupOf(type))), owners -> {
+        return forEachType(actors, actor -> access.contactsOf(SliceOwners.firstGroupOf(new GroupId(actor))), owners -> {
             owners.reconcile();
             return owners.problems();
         });
@@ -178,7 +183,7 @@ public final class Recovery {
      * @param contacts the addresses of the nodes to ask
      */
     public CompletionStage<List<String>> checkSlices(Collection<String> actors, List<String> contacts) {
-        return forEachType(actors, type -> contacts, SliceOwners::problems);
+        return forEachType(actors, actor -> contacts, SliceOwners::problems);
     }
 
     private CompletionStage<List<String>> forEachType(
@@ -186,12 +191,31 @@ public final class Recovery {
             Function<String, List<String>> contacts,
             Function<SliceOwners, List<String>> action) {
         return CompletableFuture.supplyAsync(
-                () -> actors.stream()
-                        .flatMap(actor -> SliceOwners.typeOf(actor).stream())
-                        .distinct()
-                        .flatMap(type -> access.ownersOf(type, contacts.apply(type)).stream())
-                        .flatMap(owners -> action.apply(owners).stream())
-                        .toList(),
+                () -> {
+                    Map<String, List<String>> types = new LinkedHashMap<>();
+                    actors.forEach(actor -> typesIn(access, platform, actor, contacts.apply(actor))
+                            .forEach(types::putIfAbsent));
+                    return types.entrySet().stream()
+                            .flatMap(type -> access.ownersOf(type.getKey(), type.getValue()).stream())
+                            .flatMap(owners -> action.apply(owners).stream())
+                            .toList();
+                },
                 executor);
+    }
+
+    /** Returns the entity types that have data in a group, with those of {@code contacts} that may run their groups. Blocks. */
+    static Map<String, List<String>> typesIn(Access access, Platform platform, String actor, List<String> contacts) {
+        Map<String, List<String>> types = new TreeMap<>();
+        SliceOwners.typeOf(actor).ifPresent(type -> types.put(type, contacts));
+        GroupId group = new GroupId(actor);
+        if (SharedLog.mayBeLog(group)) {
+            Map<String, ReplicaStatus> replies = platform.join(
+                    StageResults.successful(contacts, contact -> access.status(group, contact, RECHECK_TIMEOUT)));
+            replies.values().stream()
+                    .flatMap(status -> status.parts().stream())
+                    .flatMap(part -> SliceOwners.typeOf(part.group()).stream())
+                    .forEach(type -> types.put(type, List.copyOf(replies.keySet())));
+        }
+        return types;
     }
 }

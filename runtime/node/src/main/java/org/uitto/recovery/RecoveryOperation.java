@@ -60,25 +60,42 @@ final class RecoveryOperation {
                         plan.survivors().stream().map(Survivor::contact), access.contactsOf(group).stream())
                 .distinct()
                 .toList();
-        Optional<SliceOwners> owners =
-                SliceOwners.typeOf(plan.actor()).flatMap(type -> access.ownersOf(type, contacts));
-        Optional<String> error = owners.map(type -> type.ownedAfter(plan.actor()))
-                .filter(slices -> !slices.isEmpty())
-                .flatMap(this::fence);
+        List<SliceOwners> owners = Recovery.typesIn(access, platform, plan.actor(), contacts).entrySet().stream()
+                .flatMap(type -> access.ownersOf(type.getKey(), type.getValue()).stream())
+                .toList();
+        Optional<String> error = owners.stream()
+                .flatMap(type -> type.unconfirmedSuccessorOf(plan.actor()).stream())
+                .filter(successor -> !plan.unfinished() && isRecoverable(successor))
+                .findFirst()
+                .map(successor -> "A move may have taken entities from " + group + " to " + successor
+                        + ", which has no leader to confirm that. Recover " + successor + " first.")
+                .or(() -> owners.stream()
+                        .flatMap(type -> type.ownedAfter(plan.actor()).entrySet().stream())
+                        .filter(owned -> !owned.getValue().isEmpty())
+                        .flatMap(owned -> fence(new GroupId(owned.getKey()), owned.getValue()).stream())
+                        .findFirst());
         if (error.isPresent()) {
             return new RecoveryOutcome(Result.REFUSED, error.get());
         }
         RecoveryOutcome outcome = reconfigure();
         if (outcome.result() != Result.REFUSED) {
-            owners.ifPresent(SliceOwners::reconcile);
+            owners.forEach(SliceOwners::reconcile);
         }
         return outcome;
     }
 
+    /** Returns whether another group has lost its majority, and has survivors. It may have lost other nodes than this one. */
+    private boolean isRecoverable(String other) {
+        RecoveryPlan own =
+                new SurvivorQuery(access, platform, new GroupId(other), List.of(), STATUS_TIMEOUT).plan(true);
+        return !own.healthy()
+                && own.best().filter(best -> best.last().index() > 0).isPresent();
+    }
+
     /** Keeps the survivors from serving outdated copies of {@code slices} until the cuts are repeated. Returns the error, if any. */
-    private Optional<String> fence(BitSet slices) {
+    private Optional<String> fence(GroupId owner, BitSet slices) {
         return plan.survivors().stream()
-                .map(survivor -> ask(survivor, replyTo -> new Fence(group, slices, replyTo))
+                .map(survivor -> ask(survivor, replyTo -> new Fence(owner, slices, replyTo))
                         .map(Outcome::trouble)
                         .orElse("Node " + survivor.node() + " did not reply"))
                 .filter(error -> !error.isEmpty())

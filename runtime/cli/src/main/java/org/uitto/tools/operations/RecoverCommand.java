@@ -1,5 +1,7 @@
 package org.uitto.tools.operations;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -97,10 +99,19 @@ public final class RecoverCommand extends ClusterCommand {
                     "Nothing was changed. Copy the data folders of these nodes first, if you can. To do this, run it again with --yes.");
             return isOk ? ExitCode.OK : ExitCode.FAILED;
         }
-        for (RecoveryPlan plan : possible) {
+        Deque<RecoveryPlan> open = new ArrayDeque<>(possible);
+        for (int deferredCount = 0; !open.isEmpty(); ) {
+            RecoveryPlan plan = open.remove();
             RecoveryOutcome outcome = recovery.carryOut(plan, cluster.seconds("--wait", waitSeconds))
                     .toCompletableFuture()
                     .join();
+            // The former group of a move may be refused until the new one is recovered.
+            if (outcome.result() != RecoveryOutcome.Result.REFUSED) {
+                deferredCount = 0;
+            } else if (deferredCount++ < open.size()) {
+                open.add(plan);
+                continue;
+            }
             isUnknown |= outcome.result() == RecoveryOutcome.Result.UNKNOWN;
             isOk &= outcome.result() == RecoveryOutcome.Result.DONE;
             printJson(plan, StatusTable.kebabCase(outcome.result()), outcome.reason());

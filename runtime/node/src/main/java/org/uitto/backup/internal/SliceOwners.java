@@ -2,6 +2,7 @@ package org.uitto.backup.internal;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,8 +33,11 @@ public interface SliceOwners {
         return number == 0 ? firstGroupOf(type) : "entities" + (number + 1) + "-" + type;
     }
 
-    /** Returns the slices of the groups that were created after {@code group}. It owns none of them, whatever its log contains. */
-    BitSet ownedAfter(String group);
+    /** Returns, for each of the type's groups in a Raft group, the slices of the groups that were created after it. It owns none of them, whatever its log contains. */
+    Map<String, BitSet> ownedAfter(String raftGroup);
+
+    /** Returns the Raft group that a move may have given the entities of {@code raftGroup}, if the replicas of neither show that. */
+    Optional<String> unconfirmedSuccessorOf(String raftGroup);
 
     /** Repeats the splits that a recovery has lost in the first group or in a parent, as far as these groups have leaders. */
     void reconcile();

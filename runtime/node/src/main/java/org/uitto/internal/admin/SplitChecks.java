@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,6 +29,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 
@@ -86,6 +88,23 @@ public final class SplitChecks {
                                     .flatMap(node -> node.groups().stream())
                                     .map(GroupId::value)
                                     .collect(Collectors.toSet());
+                });
+    }
+
+    /** Returns the log of each part that the nodes at {@code contacts} have in one of {@code running}, or are to have. */
+    public CompletionStage<Map<String, String>> partsOn(Collection<String> contacts, Set<String> running) {
+        return StageResults.all(running.stream()
+                        .filter(group -> SharedLog.mayBeLog(new GroupId(group)))
+                        .map(log -> StageResults.successful(contacts, contact -> groups.status(log, contact)))
+                        .toList())
+                .thenApply(logs -> {
+                    Map<String, String> parts = new TreeMap<>();
+                    logs.stream()
+                            .flatMap(replies -> replies.values().stream())
+                            .forEach(status -> status.parts()
+                                    .forEach(part -> parts.put(
+                                            part.group(), status.group().group().value())));
+                    return parts;
                 });
     }
 
@@ -277,10 +296,20 @@ public final class SplitChecks {
      * @return fails with an {@link IllegalStateException} if the group has no leader
      */
     public CompletionStage<List<String>> votersBehind(String group, ReplicationTarget target) {
+        return behind(group, target, Configuration::isVoter);
+    }
+
+    /** Like {@link #votersBehind}, but includes the learners. */
+    public CompletionStage<List<String>> membersBehind(String group, ReplicationTarget target) {
+        return behind(group, target, Configuration::isMember);
+    }
+
+    private CompletionStage<List<String>> behind(
+            String group, ReplicationTarget target, BiPredicate<Configuration, NodeId> counts) {
         return requireLeader(group).thenApply(leader -> {
             long index = target.index.accumulateAndGet(leader.lastLog().index(), Math::min);
             Stream<NodeId> followers = leader.peers().stream()
-                    .filter(peer -> leader.configuration().isVoter(peer.node()) && peer.matchIndex() < index)
+                    .filter(peer -> counts.test(leader.configuration(), peer.node()) && peer.matchIndex() < index)
                     .map(PeerStatus::node);
             return Stream.concat(
                             Stream.of(leader.node()).filter(own -> leader.log().durableIndex() < index), followers)

@@ -32,8 +32,25 @@ record MoveSteps(EntityNode node, EntityTypeKey<?> key, Split split) {
         return Objects.requireNonNull(split.move()).id();
     }
 
+    /** Returns whether the cut may follow. The learners of the first group need the plan too, so that no recovery can lose the move. */
+    CompletionStage<Boolean> prepare(SplitChecks.ReplicationTarget plan) {
+        String first = node.raftGroupOf(key.group());
+        return startGroup().thenCombine(node.checks().membersBehind(first, plan), (isStarted, members) -> {
+            if (!members.isEmpty()) {
+                throw new IllegalStateException(
+                        "the members " + members + " of " + first + " have not stored the plan of the move");
+            }
+            return isStarted;
+        });
+    }
+
+    /** Returns whether the new group reports a page. It has one in a planned move only if a recovery has lost the later phases. */
+    CompletionStage<Boolean> hasStarted() {
+        return progress().handle((copied, failure) -> failure == null && copied.moveId() != 0);
+    }
+
     /** Returns whether the new group runs on all its voters, and has no data of another move. */
-    CompletionStage<Boolean> prepare() {
+    private CompletionStage<Boolean> startGroup() {
         CompletionStage<Boolean> isStarted = split.log()
                 .map(log -> node.checks()
                         .moves()

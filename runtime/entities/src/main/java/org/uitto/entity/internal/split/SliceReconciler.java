@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -25,6 +27,7 @@ import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
 import org.uitto.entity.Split.Phase;
 import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.routing.SplitCommand.Slices;
 import org.uitto.entity.internal.storage.SliceRange;
@@ -46,6 +49,9 @@ public final class SliceReconciler implements SliceOwners {
     /** The numbers of the groups that the nodes run. Every node runs all groups that it knows of, except cancelled ones. */
     private final NavigableSet<Integer> running = new TreeSet<>();
 
+    /** The logs of those that are parts. A type without any has never moved. */
+    private final Map<Integer, String> logs = new TreeMap<>();
+
     /** Asks the nodes at {@code contacts} for their groups. */
     public SliceReconciler(EntityNode node, String type, List<String> contacts) {
         this.node = node;
@@ -54,6 +60,9 @@ public final class SliceReconciler implements SliceOwners {
         this.platform = Platform.of(node.system());
         Set<String> groups = platform.join(node.checks().groupsOn(contacts));
         groups.forEach(group -> numberOf(group).ifPresent(running::add));
+        platform.join(node.checks().partsOn(contacts, groups))
+                .forEach((part, log) -> numberOf(part).ifPresent(number -> logs.put(number, log)));
+        running.addAll(logs.keySet());
     }
 
     private Optional<Integer> numberOf(String group) {
@@ -65,12 +74,47 @@ public final class SliceReconciler implements SliceOwners {
     }
 
     @Override
-    public BitSet ownedAfter(String group) {
-        BitSet owned = new BitSet();
-        slicesOf(running.tailSet(numberOf(group).orElse(Integer.MAX_VALUE), false), Consistency.local())
-                .values()
-                .forEach(slices -> owned.set(slices.firstSlice(), slices.endSlice()));
-        return owned;
+    public Map<String, BitSet> ownedAfter(String raftGroup) {
+        Map<String, BitSet> byGroup = new TreeMap<>();
+        for (int number : numbersIn(raftGroup)) {
+            BitSet owned = new BitSet();
+            // A group that a move has vacated has had all slices.
+            slicesOf(running.tailSet(number, false), Consistency.local(), true)
+                    .values()
+                    .forEach(slices -> owned.set(
+                            slices.firstSlice(), slices.endSlice() == 0 ? EntityTypeKey.SLICES : slices.endSlice()));
+            byGroup.put(GroupLayout.nameOf(key, number), owned);
+        }
+        return byGroup;
+    }
+
+    private List<Integer> numbersIn(String raftGroup) {
+        return running.stream()
+                .filter(number -> raftGroupOf(number).equals(raftGroup))
+                .toList();
+    }
+
+    private String raftGroupOf(int number) {
+        return logs.getOrDefault(number, GroupLayout.nameOf(key, number));
+    }
+
+    @Override
+    public Optional<String> unconfirmedSuccessorOf(String raftGroup) {
+        List<Integer> own = numbersIn(raftGroup);
+        if (logs.isEmpty() || own.isEmpty() || own.contains(running.last())) {
+            return Optional.empty();
+        }
+        int number = own.get(own.size() - 1);
+        NavigableSet<Integer> numbers = new TreeSet<>(running.tailSet(number, true));
+        layout(Consistency.local()).stream()
+                .flatMap(layout -> layout.splits().stream())
+                .filter(split -> split.phase() == Phase.CANCELLED && split.number() > number)
+                .forEach(split -> numbers.remove(split.number()));
+        NavigableMap<Integer, Slices> found = slicesOf(numbers, Consistency.local(), true);
+        boolean isVacated = found.containsKey(number) && found.get(number).endSlice() == 0;
+        return isVacated || found.higherKey(number) != null || numbers.size() == 1
+                ? Optional.empty()
+                : Optional.of(raftGroupOf(numbers.last()));
     }
 
     @Override
@@ -79,7 +123,7 @@ public final class SliceReconciler implements SliceOwners {
             return;
         }
 
-        NavigableMap<Integer, Slices> found = slicesOf(running, Consistency.local());
+        NavigableMap<Integer, Slices> found = slicesOf(running, Consistency.local(), true);
         Optional<GroupLayout> layout = layout(Consistency.linearizable());
         if (layout.isEmpty() && found.containsKey(0)) { // A survivor may not even have the number of groups.
             layout = this.<Integer>ask(0, replyTo -> new EntityCommand.GetGroups<>(true, replyTo))
@@ -99,7 +143,8 @@ public final class SliceReconciler implements SliceOwners {
         int number = layout.pending().map(Split::number).orElse(layout.nextNumber());
         Slices slices = found.get(number);
         boolean hasEnded = found.higherKey(number) != null;
-        boolean wasCancelled = hasEnded && !running.contains(number);
+        // The part of a cancelled move may stay in its log.
+        boolean wasCancelled = hasEnded && (!running.contains(number) || (slices == null && logs.containsKey(number)));
         if (slices == null && !wasCancelled) {
             return Optional.empty();
         } else if (layout.pending().isEmpty()) {
@@ -165,7 +210,7 @@ public final class SliceReconciler implements SliceOwners {
         Set<Integer> numbers = new TreeSet<>(running);
         layout.ranges().forEach(range -> numbers.add(range.number()));
         List<String> problems = new ArrayList<>();
-        Map<Integer, Slices> found = slicesOf(numbers, consistency);
+        Map<Integer, Slices> found = slicesOf(numbers, consistency, false);
         numbers.forEach(number -> problemOf(layout, number, found.get(number)).ifPresent(problems::add));
         if (layout.pending().isPresent()) {
             this.<Slices>ask(0, SplitCommand.GetSlices::new)
@@ -220,13 +265,32 @@ public final class SliceReconciler implements SliceOwners {
                 .filter(layout -> layout.initialGroups() > 0);
     }
 
-    /** Returns the slices of the groups that reply, by number. */
-    private NavigableMap<Integer, Slices> slicesOf(Set<Integer> numbers, Consistency consistency) {
+    /**
+     * Returns the slices of the groups that reply, by number.
+     *
+     * @param countsPartialCopy whether the first page of a move gives a group all slices. It proves the cut, but the group does not serve yet
+     */
+    private NavigableMap<Integer, Slices> slicesOf(
+            Set<Integer> numbers, Consistency consistency, boolean countsPartialCopy) {
         Map<Integer, CompletionStage<Slices>> replies = new TreeMap<>();
         for (int number : numbers) {
             String group = GroupLayout.nameOf(key, number);
             node.checks().learn(group, contacts);
-            replies.put(number, node.query(group, consistency, SplitCommand.GetSlices::new, TIMEOUT));
+            Supplier<CompletionStage<Slices>> own =
+                    () -> node.query(group, consistency, SplitCommand.GetSlices::new, TIMEOUT);
+            replies.put(
+                    number,
+                    logs.isEmpty() || number == 0
+                            ? own.get()
+                            : node.<MoveCommand.Progress>query(
+                                            group, consistency, MoveCommand.GetProgress::new, TIMEOUT)
+                                    .handle((copied, failure) -> failure != null || copied.isComplete()
+                                            ? own.get()
+                                            : CompletableFuture.completedFuture(
+                                                    countsPartialCopy && copied.moveId() != 0
+                                                            ? new Slices(0, EntityTypeKey.SLICES, false, "")
+                                                            : null))
+                                    .thenCompose(slices -> slices));
         }
         NavigableMap<Integer, Slices> found = new TreeMap<>();
         replies.forEach((number, reply) -> await(reply).ifPresent(slices -> found.put(number, slices)));

@@ -136,16 +136,21 @@ public final class SplitCoordinator {
 
     private CompletionStage<Optional<Phase>> checkBootstrap(
             Split split, String parent, String group, Duration elapsed) {
-        if (elapsed.compareTo(BOOTSTRAP_TIMEOUT) > 0) {
+        boolean isOverdue = elapsed.compareTo(BOOTSTRAP_TIMEOUT) > 0;
+        if (split.isMove()) {
+            MoveSteps move = new MoveSteps(node, key, split);
+            return isOverdue
+                    ? move.hasStarted().thenApply(started -> Optional.of(started ? Phase.CUTTING : Phase.CANCELLED))
+                    : then(move.prepare(replicated), Phase.CUTTING);
+        } else if (isOverdue) {
             return completedFuture(Optional.of(Phase.CANCELLED));
         }
-        CompletionStage<Boolean> isReady = split.isMove()
-                ? new MoveSteps(node, key, split).prepare()
-                : node.checks().isReadyForCut(parent, group);
         return then(
-                isReady.thenCombine(
-                        node.checks().votersBehind(node.raftGroupOf(key.group()), replicated),
-                        (ready, voters) -> ready && voters.isEmpty()),
+                node.checks()
+                        .isReadyForCut(parent, group)
+                        .thenCombine(
+                                node.checks().votersBehind(node.raftGroupOf(key.group()), replicated),
+                                (ready, voters) -> ready && voters.isEmpty()),
                 Phase.CUTTING);
     }
 

@@ -54,6 +54,9 @@ public final class OperatorCommands {
     private int fileCount;
     private boolean hasMovedType;
 
+    /** The last time at which a shared type may have been outside its log. */
+    private long outsideLogNanos = -1;
+
     /** Creates a temporary folder for the backups. */
     OperatorCommands(EntityCluster cluster) {
         this.cluster = cluster;
@@ -258,9 +261,9 @@ public final class OperatorCommands {
         forgetBackups();
     }
 
-    /** Returns whether the type may have left the log in which it was created. */
-    public boolean hasMovedType() {
-        return hasMovedType;
+    /** Returns whether a shared type may have been outside its log at this time or later. */
+    public boolean mayBeOutsideLogSince(long nanos) {
+        return outsideLogNanos >= nanos;
     }
 
     /** Starts to move a shared type out of its log, or back into it, and repeats that until it succeeds. */
@@ -270,8 +273,11 @@ public final class OperatorCommands {
         Optional<String> log = Optional.of(Sharing.LOG)
                 .filter(name -> cluster.raftGroupOf(owner).equals(owner));
         cluster.count(log.isPresent() ? "MOVE TYPE: IN" : "MOVE TYPE: OUT");
+        outsideLogNanos = Long.MAX_VALUE;
         return cluster.retryAsync(
-                "A move of the type failed", () -> process().entities().move(log, TIMEOUT));
+                        "A move of the type failed", () -> process().entities().move(log, TIMEOUT))
+                .whenComplete((layout, failure) ->
+                        log.ifPresent(name -> outsideLogNanos = cluster.world().nowNanos()));
     }
 
     /** Requires that the split of a shared type is refused. */

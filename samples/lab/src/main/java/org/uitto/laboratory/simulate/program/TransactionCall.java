@@ -40,6 +40,9 @@ final class TransactionCall {
     /** Whether its function throws after its reads. */
     boolean isAborting;
 
+    /** Whether a move may have had the type outside its log during a call. */
+    boolean mayBeOutsideLog;
+
     /** Only a transaction with a key is called again. */
     int callCount;
 
@@ -58,7 +61,14 @@ final class TransactionCall {
     boolean isDenied() {
         return failures.size() == callCount
                 && failures.stream()
-                        .allMatch(failure -> failure instanceof ReplicationException known && known.isWithoutEffect());
+                        .allMatch(failure -> failure instanceof ReplicationException known
+                                ? known.isWithoutEffect()
+                                : isOutsideLog(failure));
+    }
+
+    static boolean isOutsideLog(Throwable failure) {
+        return failure instanceof IllegalStateException
+                && String.valueOf(failure.getMessage()).contains("must be in one shared log");
     }
 
     @Override

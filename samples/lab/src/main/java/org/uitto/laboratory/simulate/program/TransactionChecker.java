@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.uitto.entity.EntityEvent;
 import org.uitto.events.EventEnvelope;
@@ -119,8 +120,22 @@ final class TransactionChecker {
                         .allMatch(other -> other.getValue().index() != index || call.writes.contains(other.getKey())),
                 "Another command is inside a transaction",
                 call);
+        // After a move, the index of an offset is raised, and its last position is that in the log.
+        List<EventOffset> positions = own.get(0).groups();
+        int group = IntStream.range(0, positions.size())
+                .filter(number -> positions.get(number).index() > 0)
+                .max()
+                .orElse(0);
+        long logIndex = positions.isEmpty() ? index : positions.get(group).index();
+        require(cluster.groupOf(group).equals(cluster.groupOf(0)), "A transaction took effect outside the log", call);
+        if (group > 0) {
+            cluster.count("TRANSACTION: AFTER A MOVE");
+        }
         call.counters.forEach(type -> require(
-                type.mayHaveEventAt(index), "A transaction lacks its effect on another type", call, type.key.name()));
+                type.mayHaveEventAt(logIndex),
+                "A transaction lacks its effect on another type",
+                call,
+                type.key.name()));
     }
 
     /** Returns the last entry of a command that had ended when {@code call} started. */
@@ -203,6 +218,8 @@ final class TransactionChecker {
         boolean hasUpdates = program.has(Operation.UPDATE);
         if (failure instanceof TransactionRequests.Aborted) {
             return call.isAborting;
+        } else if (TransactionCall.isOutsideLog(failure)) {
+            return call.mayBeOutsideLog;
         } else if (failure instanceof ReplicationException.Refused refused) {
             return kinds.indexOf(Kind.REFUSE) == Math.min(refused.step(), kinds.size() - 1);
         } else if (failure instanceof ReplicationException.Conflict) {

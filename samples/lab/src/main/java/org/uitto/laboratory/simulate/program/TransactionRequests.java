@@ -86,8 +86,7 @@ final class TransactionRequests {
 
     /** May send a transaction, in a step of {@code sender}. */
     void send(EntityProcess sender) {
-        if (!random.chance(chance)
-                || cluster.commands().hasMovedType()) { // The checker compares the indexes of one group.
+        if (!random.chance(chance)) {
 
             return;
         } else if (random.chance(0.55) || runCount++ >= MAX_RUNS_PER_CHECK) {
@@ -280,6 +279,7 @@ final class TransactionRequests {
     private void onOutcome(
             TransactionCall call, List<Replies> own, @Nullable Object result, @Nullable Throwable failure) {
         call.endedNanos = world.nowNanos();
+        call.mayBeOutsideLog = cluster.commands().mayBeOutsideLogSince(call.sentNanos);
         if (failure != null) {
             call.failures.add(StageFailures.causeOf(failure));
         } else {

@@ -121,7 +121,13 @@ class SharedLogSimulationTest {
                 1,
                 Long.getLong("uitto.simulation.move-seeds", 30),
                 SharedLogSimulationTest::runMoves,
-                choices -> assertChoices(choices, "MOVE TYPE: FAULT IN CUTTING", "RESTORE", "ERASE"));
+                choices -> assertChoices(
+                        choices,
+                        "MOVE TYPE: FAULT IN CUTTING",
+                        "TRANSACTION: AFTER A MOVE",
+                        "TRANSACTION: IllegalStateException",
+                        "RESTORE",
+                        "ERASE"));
     }
 
     @Tag("long")

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.NotebookCluster.CLIENT;
@@ -148,6 +149,21 @@ class MoveRecoveryTest {
         change(LOG, MembershipChange.NONE.removing(voter));
 
         assertRecoveryKeepsAllWrites(FIRST, voter);
+    }
+
+    @Test
+    void theMoveIsNotCancelledAfterAnInterruptedRecovery() {
+        leaveOneVoterAndALearner(FIRST);
+        moveWithoutLearner(MAIN);
+        lose(voter);
+        cluster.dropIf((from, message) -> from.equals(SimulatedCluster.OPERATOR)
+                && cluster.leaderOf(NotebookCluster.GROUP).isPresent());
+
+        assertNotEquals(RecoveryOutcome.Result.DONE, recover(FIRST, voter).result());
+
+        cluster.world().runFor(Duration.ofMinutes(1));
+        cluster.restart(CLIENT);
+        assertEquals("before after", cluster.show("anna"));
     }
 
     @Test

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +65,14 @@ class MoveAfterUpgradeTest {
                 .toCompletableFuture();
     }
 
+    private static long deposit(ActorSystem<?> client) {
+        return ClusterSharding.get(client)
+                .entityRefFor(Account.KEY, "anna")
+                .<Long>askWithStatus(replyTo -> new Account.Deposit(5, replyTo), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
+
     private static List<Long> writeAll(ActorSystem<?> client) {
         return IntStream.range(0, COUNT).mapToObj(id -> write(client, "n" + id)).toList().stream()
                 .map(CompletableFuture::join)
@@ -69,8 +80,20 @@ class MoveAfterUpgradeTest {
                 .toList();
     }
 
+    /** Restarts the nodes one by one with this release, while {@code load} runs. */
+    private static void restartEach(LocalCluster cluster, Runnable load) {
+        for (String node : cluster.nodes()) {
+            load.run();
+            cluster.stopAndWait(node);
+            cluster.runFrom(node, LocalCluster.OWN_CLASS_PATH);
+            cluster.start(node);
+            load.run();
+            awaitSuccess(cluster, "status");
+        }
+    }
+
     @Test
-    void theTypesOfTheLastReleaseMoveInAndOut() {
+    void theTypesOfTheLastReleaseMoveInAndOut() throws IOException {
         LocalCluster.Options options = new LocalCluster.Options(
                 "uitto { events.keep = all, proxy.give-up-after = 120 s }", LocalCluster.Options.QUICK_START);
         try (LocalCluster cluster = LocalCluster.create(List.of(SampleActor.LEAVES, SampleActor.ACCOUNTS), options)) {
@@ -81,28 +104,19 @@ class MoveAfterUpgradeTest {
                             .withFallback(ActorSystems.load(cluster.clientConfig())));
             try {
                 assertEquals(List.of(1L), writeAll(client));
-                ClusterSharding.get(client)
-                        .entityRefFor(Account.KEY, "anna")
-                        .<Long>askWithStatus(replyTo -> new Account.Deposit(5, replyTo), TIMEOUT)
-                        .toCompletableFuture()
-                        .join();
+                assertEquals(5, deposit(client));
                 EventOffset offset = Events.of(client)
                         .currentEventsBySlices(TextEntity.KEY, 0, 1023, EventOffset.NONE)
                         .runWith(Sink.last(), client)
                         .toCompletableFuture()
                         .join()
                         .offset();
-                for (String node : cluster.nodes()) {
-                    cluster.stopAndWait(node);
-                    cluster.runFrom(node, LocalCluster.OWN_CLASS_PATH);
-                    cluster.start(node);
-                    awaitSuccess(cluster, "status");
-                }
+                List<CompletableFuture<Long>> writes = new ArrayList<>();
+                restartEach(cluster, () -> writes.add(write(client, "busy")));
                 assertTrue(
                         run(cluster, "move " + TYPE + " --to main --yes").err().contains("uitto upgrade"));
                 awaitSuccess(cluster, "upgrade --yes");
 
-                List<CompletableFuture<Long>> writes = new ArrayList<>();
                 CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
                         () -> run(cluster, "move " + TYPE + " --to main --yes"), task -> new Thread(task).start());
                 Waiting.waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> {
@@ -135,6 +149,11 @@ class MoveAfterUpgradeTest {
                         LongStream.rangeClosed(1, writes.size()).boxed().toList(),
                         writes.stream().map(CompletableFuture::join).toList());
                 awaitSuccess(cluster, "move Account --to main --yes");
+                for (String node : cluster.nodes()) {
+                    Files.writeString(
+                            cluster.configOf(node), "uitto.entities.shared-log = main\n", StandardOpenOption.APPEND);
+                }
+                restartEach(cluster, () -> writes.add(write(client, "busy")));
                 assertEquals(List.of(2L), writeAll(client));
                 Transactions.of(client)
                         .withTimeout(TIMEOUT)
@@ -152,8 +171,10 @@ class MoveAfterUpgradeTest {
                 awaitSuccess(cluster, "move " + TYPE + " --to own --yes");
                 awaitSuccess(cluster, "split " + TYPE + " --into 2 --yes");
                 assertEquals(List.of(3L), writeAll(client));
+                assertEquals(2, write(client, "paid").join());
+                assertEquals(15, deposit(client));
                 assertEquals(
-                        2 * COUNT + writes.size() + 1,
+                        2 * COUNT + writes.size() + 2,
                         Events.of(client)
                                 .currentEventsBySlices(TextEntity.KEY, 0, 1023, offset)
                                 .runWith(Sink.seq(), client)

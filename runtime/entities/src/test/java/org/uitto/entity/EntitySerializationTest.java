@@ -112,8 +112,8 @@ class EntitySerializationTest {
         ActorRef<Object> ref = ActorRefResolver.get(KIT.system()).resolveActorRef("pekko://s@h:1/user/p#1");
         MoveCommand.Progress progress = new MoveCommand.Progress(3, new byte[] {7}, 4, 5, true, 6);
         String progressHex = "06" + "06" + "0b0107" + "080a010c";
-        MoveCommand.Chunk chunk = new MoveCommand.Chunk(new byte[] {7}, 4, 5, new byte[] {8, 9}, true);
-        String chunkHex = "05" + "0b0107" + "080a" + "0b020809" + "01";
+        MoveCommand.Chunk chunk = new MoveCommand.Chunk(new byte[] {7}, 4, 5, new byte[] {8, 9}, true, List.of(6));
+        String chunkHex = "06" + "0b0107" + "080a" + "0b020809" + "01" + "3301060c";
         return Stream.of(
                 Arguments.of(MOVE, 480, MOVE_HEX),
                 Arguments.of(new GroupLayout(1, List.of(MOVE)), 481, "0202" + "3301" + "e103" + MOVE_HEX),
@@ -157,12 +157,13 @@ class EntitySerializationTest {
 
     @Test
     void theProgressOfACopyPrecedesTheState() {
-        CopyState copy = new CopyState(3, ByteString.fromInts(7), 4, ByteString.fromInts(8, 9), true);
+        CopyState copy = new CopyState(3, ByteString.fromInts(7), 4, ByteString.fromInts(8, 9), true, List.of(6));
 
         check.golden(
                 newGroup().withSplitState(SplitState.NONE.withCopy(copy)),
                 227,
-                "8708" + "0300000000000000" + "0107" + "0400000000000000" + "020809" + "01" + NEW_GROUP_HEX);
+                "8708" + "0300000000000000" + "0107" + "0400000000000000" + "020809" + "01" + "0106000000"
+                        + NEW_GROUP_HEX);
     }
 
     @Test

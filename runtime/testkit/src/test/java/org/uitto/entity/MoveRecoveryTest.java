@@ -132,7 +132,7 @@ class MoveRecoveryTest {
         Throwable refusal = assertThrows(
                 CompletionException.class, () -> cluster.join(cluster.client().move(MAIN, LONG)));
 
-        assertTrue(refusal.getMessage().contains("members [n4] of " + FIRST + " have not stored"), refusal.toString());
+        assertTrue(refusal.toString().contains("members [n4] of " + FIRST + " have not stored"), refusal.toString());
         cluster.write(ANNA, "after");
         cluster.world().network().healAll();
         cluster.settle();

@@ -685,19 +685,22 @@ abstract class MoveScenarios {
         stop("a");
         // The node measures its heap once that exceeds the limit by 2 %.
         byte[] ballast = new byte[(int) (Runtime.getRuntime().maxMemory() / 30)];
-        ActorSystem<Void> full = start(
-                "a",
-                storeOf("a").equals("disk") ? "uitto.store.min-free-space = 1 PiB" : "uitto.memory.limit = \"1%\"");
+        try {
+            ActorSystem<Void> full = start(
+                    "a",
+                    storeOf("a").equals("disk") ? "uitto.store.min-free-space = 1 PiB" : "uitto.memory.limit = \"1%\"");
 
-        Waiting.waitAtMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> join(Raft.get(full).operations().status(BOX.group(), address("a"), TIMEOUT))
-                        .memoryLimit()
-                        .isPresent());
+            Waiting.waitAtMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> join(Raft.get(full).operations().status(BOX.group(), address("a"), TIMEOUT))
+                            .memoryLimit()
+                            .isPresent());
 
-        assertRefused("entities-Box is short of memory or disk space", move(full, BOX, "main"));
-        assertEquals(List.of(), layout(full).splits());
-        Reference.reachabilityFence(ballast);
+            assertRefused("entities-Box is short of memory or disk space", move(full, BOX, "main"));
+            assertEquals(List.of(), layout(full).splits());
+        } finally {
+            Reference.reachabilityFence(ballast);
+        }
     }
 
     @Test

@@ -30,7 +30,6 @@ import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.demo.Browser;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.replicated.MessageStatus;
@@ -198,12 +197,12 @@ class SharedLogCommandsTest {
     void statusSaysWhyANewTypeWaits() throws IOException {
         ActorSystem<Void> node = stopLater(ActorSystems.start(
                 ActorSystems.load(configure("uitto.raft.initial-protocol-version = 6")), Behaviors.empty()));
-        SampleActor.COUNTER.start(node);
+
         ClusterSharding.get(node).init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
         awaitStates(node, Map.of("Order", "waiting"));
 
         String reason =
-                "entities-Order is not added to shared-main yet, so its commands wait: a shared log needs protocol version 7";
+                "entities-Order is not added to shared-main yet, so its commands wait: a shared log needs protocol version 7, and shared-main uses version 6";
         waitAtMost(TIMEOUT).untilAsserted(() -> assertRuns("status", 0, reason));
         assertRuns("count Order", 1, reason);
 

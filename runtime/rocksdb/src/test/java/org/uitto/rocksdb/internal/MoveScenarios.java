@@ -572,6 +572,9 @@ abstract class MoveScenarios {
                     failureOf(
                             box(hasty, "n1").<Items>read(Consistency.linearizable(), Get::new, Duration.ofSeconds(3))));
             assertRefused("is being moved", EntityErasure.of(patient).erase(BOX, "n3", TIMEOUT));
+            Throwable unlisted =
+                    failureOf(Raft.get(patient).operations().messages().list(BOX.group(), 1, TIMEOUT));
+            assertTrue(unlisted.toString().contains("are being moved"), unlisted::toString);
             assertTrue(join(members(patient).create("1", new Member("anna@example.org", "Oulu"))));
             system.terminate();
         } finally {

@@ -132,7 +132,10 @@ final class MessageHandler {
                     new MessageCommand.Routes(
                             context.placementOf(state).routes().get()));
         } else if (command instanceof MessageCommand.GetStatus query) {
-            return effects.reply(query.replyTo(), administration.status(table, query.limit()));
+            return table.slices.isEmpty() && context.placementOf(state).hasHandover()
+                    ? refusal("The messages of " + context.group()
+                            + " are being moved with its entities. List them when \"uitto move\" is complete.")
+                    : effects.reply(query.replyTo(), administration.status(table, query.limit()));
         } else if (command instanceof MessageCommand.Resolve request) {
             return effects.reply(request.replyTo(), administration.resolve(table, request));
         } else if (command instanceof MessageCommand.EraseCopies request) {

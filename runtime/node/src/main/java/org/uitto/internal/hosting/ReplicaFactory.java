@@ -49,6 +49,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.replicated.internal.replica.Replica;
 import org.uitto.replicated.internal.replica.ReplicaSetup;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.internal.AgreedProtocolVersion;
 import org.uitto.role.internal.EventHistoryLossCheck;
 import org.uitto.role.internal.RaftInput;
@@ -315,7 +316,9 @@ final class ReplicaFactory {
                     self,
                     own.toString(),
                     bootstrap,
-                    settings.raft(),
+                    SharedLog.of(behavior) == null
+                            ? settings.raft()
+                            : settings.raft().ofSharedLog(),
                     new ArteryTransport(
                             system,
                             environment.remoting(),

@@ -92,25 +92,30 @@ public record RaftSettings(
     }
 
     public RaftSettings withLease(Duration newLease) {
-        return with(newLease, quiesceAfter, version);
+        return with(newLease, quiesceAfter, version, maxInFlightMessages);
     }
 
     public RaftSettings withQuiesceAfter(Duration newQuiesceAfter) {
-        return with(lease, newQuiesceAfter, version);
+        return with(lease, newQuiesceAfter, version, maxInFlightMessages);
     }
 
     public RaftSettings withVersion(int newVersion) {
-        return with(lease, quiesceAfter, newVersion);
+        return with(lease, quiesceAfter, newVersion, maxInFlightMessages);
     }
 
-    private RaftSettings with(Duration newLease, Duration newQuiesceAfter, int newVersion) {
+    /** Doubles the window. Separate groups would each have their own, so that a command would not wait for the fsyncs of other types. */
+    public RaftSettings ofSharedLog() {
+        return with(lease, quiesceAfter, version, (int) Math.min(Integer.MAX_VALUE, 2L * maxInFlightMessages));
+    }
+
+    private RaftSettings with(Duration newLease, Duration newQuiesceAfter, int newVersion, int newMaxInFlightMessages) {
         return new RaftSettings(
                 heartbeatInterval,
                 electionTimeoutMin,
                 electionTimeoutMax,
                 resendInterval,
                 maxAppendBytes,
-                maxInFlightMessages,
+                newMaxInFlightMessages,
                 maxInFlightBytes,
                 retainedLogBytes,
                 newLease,

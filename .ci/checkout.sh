@@ -27,14 +27,15 @@ files_to_analyze() {
   fi
 }
 
+# Arguments: a regular expression, and optionally the pattern of the file names.
 tests_matching() {
-  grep -rlE --include='*Test.java' --exclude-dir=target --exclude-dir=resources "$1" -- * || true
+  grep -rlE --include="${2:-*Test.java}" --exclude-dir=target --exclude-dir=resources "$1" -- * || true
 }
 
 # Prints CLASS and PATH for each test class that has or inherits a tag. Argument: a regular expression for the tag.
 tagged_classes() {
   local tag="@Tag\(($1)\)" parents
-  parents=$(tests_matching "$tag" | sed 's|.*/||; s|\.java$||' | paste -s -d '|')
+  parents=$(tests_matching "$tag" '*.java' | sed 's|.*/||; s|\.java$||' | paste -s -d '|')
   tests_matching "$tag|Test extends ($parents)\b" | grep -v -x -F -f <(tests_matching '^(public )?abstract class') | LC_ALL=C sort |
     awk '{ class = $0; sub(/.*\/java\//, "", class); sub(/\.java$/, "", class); gsub(/\//, ".", class); print class "\t" $0 }'
 }

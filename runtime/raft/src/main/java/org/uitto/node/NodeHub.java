@@ -230,10 +230,13 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     /** Creates the hub of a node. */
     public static Behavior<Message> create(HubSetup setup) {
-        return Behaviors.setup(context -> create(setup, ClusterClock.get(context.getSystem()))); }
+        return Behaviors.setup(context -> create(setup, ClusterClock.get(context.getSystem())));
+    }
 
-/** Creates a hub that reports the peers' times of day to {@code clock}. */
-public static Behavior<Message> create(HubSetup setup, ClusterClock clock) { return create(setup, clock, from -> {}); }
+    /** Creates a hub that reports the peers' times of day to {@code clock}. */
+    public static Behavior<Message> create(HubSetup setup, ClusterClock clock) {
+        return create(setup, clock, from -> {});
+    }
 
     /**
      * Creates a hub that reports the peers' times of day to {@code clock}.

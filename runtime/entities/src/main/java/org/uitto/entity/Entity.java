@@ -350,7 +350,7 @@ public final class Entity<Command, E> {
         return new EntityHost<>(
                 system,
                 typeKey,
-                actor -> inspector.requireSerializable(behavior(actor)),
+                actor -> inspector.requireUsable(behavior(actor)),
                 settings.orElseGet(() -> ClusterShardingSettings.create(system)).forEntities(stopMessage),
                 inspector,
                 views,

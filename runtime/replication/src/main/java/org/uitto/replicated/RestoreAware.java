@@ -4,7 +4,8 @@ import java.util.List;
 
 /**
  * Implemented by the {@link ReplicatedBehavior} of an entity that must react to a restore or a recovery of its group, for example because it hands out
- * numbers that must not repeat. A single actor implements {@link LineageAware} instead.
+ * numbers that must not repeat. A single actor implements {@link LineageAware} instead. A factory that parses its ids needs
+ * {@code Entity.withExampleId}.
  */
 public interface RestoreAware {
     /**

@@ -1,6 +1,8 @@
 package org.uitto.entity.records;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.records.Sequence.SKIPPED_BY_RESTORE;
 
 import com.typesafe.config.Config;
@@ -11,23 +13,32 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntitySplitting;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.settings.NodeConfig;
 
 /** The groups that a backup copies after a sequence may have the numbers that it has given out since. */
 @Tag("thorough")
 class SequenceRestoreTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final EntityTypeKey<SequenceBehavior.Reserve> PARSED =
+            EntityTypeKey.create(SequenceBehavior.Reserve.class, "Parsed");
+
     @TempDir
     private Path folder = Path.of("");
 
@@ -73,6 +84,58 @@ class SequenceRestoreTest {
         Config node = node(name);
         Restore.to(node, BackupChain.endingWith(folder.resolve(name + ".uitto")));
         return node;
+    }
+
+    /** Sequences whose factory refuses the ids that {@code init} tries. */
+    private static Entity<?, ?> parsingIds() {
+        return Entity.of(PARSED, context -> {
+            if (!context.getEntityId().startsWith("north:")) {
+                throw new IllegalArgumentException("No region in " + context.getEntityId());
+            }
+            return new SequenceBehavior();
+        });
+    }
+
+    private static long reserveParsed(ActorSystem<?> system) {
+        return ClusterSharding.get(system)
+                .entityRefFor(PARSED, "north:1")
+                .<Long>ask(replyTo -> new SequenceBehavior.Reserve(0, replyTo), TIMEOUT)
+                .toCompletableFuture()
+                .join();
+    }
+
+    private static void assertFails(String reason, Executable call) {
+        String message =
+                String.valueOf(assertThrows(CompletionException.class, call).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void aTypeThatReactsToRestoresIsNotSplitAfterOne() throws IOException {
+        run(node("original"), system -> {
+            ClusterSharding.get(system).init(parsingIds().withExampleId("north:0"));
+            assertEquals(Sequence.BLOCK_SIZE, reserveParsed(system));
+            backUp(system, "first");
+        });
+
+        run(restore("first"), system -> {
+            ClusterSharding.get(system).init(parsingIds().withExampleId("north:0"));
+            assertFails(
+                    "cannot be split after a restore",
+                    () -> EntitySplitting.of(system)
+                            .split(PARSED, 512, TIMEOUT)
+                            .toCompletableFuture()
+                            .join());
+            assertEquals(SKIPPED_BY_RESTORE + 2 * Sequence.BLOCK_SIZE, reserveParsed(system));
+        });
+    }
+
+    @Test
+    void aTypeThatReactsToRestoresNeedsAnExample() {
+        run(node("original"), system -> {
+            ClusterSharding.get(system).init(parsingIds());
+            assertFails("Entity.withExampleId", () -> reserveParsed(system));
+        });
     }
 
     @Test

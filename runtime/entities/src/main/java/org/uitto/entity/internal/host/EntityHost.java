@@ -19,7 +19,6 @@ import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.RestoreAware;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.DecidingBehavior;
 import org.uitto.replicated.internal.effect.Decision;
@@ -86,15 +85,6 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
     /** Creates a behavior that only applies events. Thread-safe. */
     ReplicatedBehavior<Command, ?, ?> passiveBehavior(String entityId) {
         return behaviors.apply(new EntityActor<>(system, entityId, null));
-    }
-
-    /** Returns false also if the factory accepts only certain ids, as released programs may. */
-    boolean isRestoreAware() {
-        try {
-            return passiveBehavior("0") instanceof RestoreAware;
-        } catch (RuntimeException e) {
-            return false;
-        }
     }
 
     private EntityStateMachine<Command> standalone() {

@@ -19,6 +19,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.RestoreAware;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.StoredFormAdapter;
@@ -104,7 +105,7 @@ public final class EntityInspector<Command> {
         var unused =
                 CacheBudget.get(system); // A shared type starts later, when an invalid setting could only be logged.
         if (example != null) {
-            requireSerializable(example);
+            requireUsable(example);
             return classesOf(example);
         }
         for (Throwable failure : failures) {
@@ -123,8 +124,17 @@ public final class EntityInspector<Command> {
         return stateClass == Object.class ? List.of(behavior.getClass()) : List.of(behavior.getClass(), stateClass);
     }
 
-    /** Returns the behavior of a real entity, and throws a {@link ConfigurationException} until one is serializable. */
-    public ReplicatedBehavior<Command, ?, ?> requireSerializable(ReplicatedBehavior<Command, ?, ?> behavior) {
+    boolean isRestoreAware() {
+        return example instanceof RestoreAware;
+    }
+
+    /** Returns the behavior of a real entity, or throws a {@link ConfigurationException} if the type cannot run it. */
+    public ReplicatedBehavior<Command, ?, ?> requireUsable(ReplicatedBehavior<Command, ?, ?> behavior) {
+        if (behavior instanceof RestoreAware && !isRestoreAware()) {
+            throw new ConfigurationException("Entity type " + typeKey.name()
+                    + " has RestoreAware entities, but its factory creates none for the ids that init tries, so a split could make them"
+                    + " miss a restore. Name the id of such an entity with Entity.withExampleId.");
+        }
         if (!isChecked) {
             missing(behavior, storedEmptyState(HandlerRunner.ofEntity(behavior)))
                     .ifPresent(missing -> {

@@ -256,7 +256,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         if (update.split().phase() == Split.Phase.PLANNED
                 && !update.split().isMove()
                 && !invoker.restoreIdsIn(entities).isEmpty()
-                && definition.isRestoreAware()) {
+                && definition.inspector.isRestoreAware()) {
             throw new RejectionException(
                     Rejection.of(
                             "Entity type " + key.name()

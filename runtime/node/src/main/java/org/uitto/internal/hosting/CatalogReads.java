@@ -69,12 +69,11 @@ final class CatalogReads {
         return isRead;
     }
 
-    /** Like {@link #ensureRead(GroupId, int)}, for all {@code logs} at once. */
-    boolean ensureRead(Collection<GroupId> logs, int typeNumber) {
-        return logs.stream()
-                .filter(log -> !ensureRead(log, typeNumber))
-                .toList()
-                .isEmpty();
+    /** Returns whether the leaders of {@code logs} have confirmed that they lack a type, and starts the missing reads. */
+    boolean isAbsentFrom(Collection<GroupId> logs, PlacedType placed) {
+        List<GroupId> unread =
+                logs.stream().filter(log -> !ensureRead(log, placed.number)).toList();
+        return unread.isEmpty() && proxies.aliases().logOf(placed.group()).isEmpty();
     }
 
     /** Makes a log add parts. */

@@ -68,11 +68,8 @@ final class NewTypeSearch {
         asked.forEach(placed -> named.add(placed.log()));
         Set<String> nodes = new TreeSet<>(environment.registry().contacts());
         nodes.add(environment.settings().self().orElseThrow().toString());
-        CompletionStage<Census> first = census.take(
-                nodes,
-                Census::currentMemberAddresses,
-                isComplete ? CensusScope.ALL : new CensusScope(false, named, false, 0),
-                CENSUS_TIMEOUT);
+        CensusScope scope = isComplete ? CensusScope.ALL : new CensusScope(false, named, false, 0);
+        CompletionStage<Census> first = census.take(nodes, Census::currentMemberAddresses, scope, CENSUS_TIMEOUT);
         placement.await(
                 first.thenCompose(found -> {
                     // A journal may be unable to list its groups, and the status of a started group shows whether it
@@ -86,11 +83,7 @@ final class NewTypeSearch {
                             .toList();
                     return unknown.isEmpty()
                             ? first
-                            : census.take(
-                                    found.nodes().keySet(),
-                                    (isComplete ? CensusScope.ALL : new CensusScope(false, named, false, 0))
-                                            .naming(unknown),
-                                    CENSUS_TIMEOUT);
+                            : census.take(found.nodes().keySet(), scope.naming(unknown), CENSUS_TIMEOUT);
                 }),
                 found -> onCensus(asked, new PlacementCensus(found, placement::cannotHave), isComplete));
     }
@@ -178,8 +171,7 @@ final class NewTypeSearch {
     private Optional<String> unread(PlacedType placed, Set<GroupId> existing) {
         List<GroupId> others =
                 existing.stream().filter(log -> !log.equals(placed.log())).toList();
-        return catalogs.ensureRead(others, placed.number)
-                        && aliases.logOf(placed.group()).isEmpty()
+        return catalogs.isAbsentFrom(others, placed)
                 ? Optional.empty()
                 : Optional.of("one of " + others + " may have it, and has no leader. Start its members, or retire it");
     }

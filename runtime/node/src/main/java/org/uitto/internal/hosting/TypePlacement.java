@@ -193,13 +193,13 @@ public final class TypePlacement {
     /** Returns whether a group must not bootstrap, because a shared log may have its type. */
     boolean holdsBootstrap(GroupId group) {
         PlacedType placed = types.get(group);
-        return placed != null && (placed.phase != Phase.OWN || !isAbsentFrom(remoteLogs.announced(), placed));
+        return placed != null && (placed.phase != Phase.OWN || !catalogs.isAbsentFrom(remoteLogs.announced(), placed));
     }
 
     /** Returns whether {@code node} runs or stores a shared log that may have the type of {@code group}, and starts to find out. */
     boolean mayShare(NodeCensus node, GroupId group) {
         PlacedType placed = types.get(group);
-        return placed != null && !isAbsentFrom(PlacementCensus.logsOn(node), placed);
+        return placed != null && !catalogs.isAbsentFrom(PlacementCensus.logsOn(node), placed);
     }
 
     /** Returns whether the node at {@code address}, which does not reply, has {@code group} neither as a group nor as a part. */
@@ -207,13 +207,7 @@ public final class TypePlacement {
         PlacedType placed = types.get(group);
         GroupInventory inventory = environment.registry().inventory();
         return inventory.excludes(address, group)
-                && (placed == null || isAbsentFrom(inventory.groups(PlacementCensus::isLog), placed));
-    }
-
-    /** Returns whether the leaders of {@code others} have confirmed that they lack a type, and starts the missing reads. */
-    private boolean isAbsentFrom(Collection<GroupId> others, PlacedType placed) {
-        return catalogs.ensureRead(others, placed.number)
-                && aliases.logOf(placed.group()).isEmpty();
+                && (placed == null || catalogs.isAbsentFrom(inventory.groups(PlacementCensus::isLog), placed));
     }
 
     /** Returns why this node is not ready. A new type that waits for other nodes is no reason, because a rolling update must continue. */
@@ -285,7 +279,7 @@ public final class TypePlacement {
             return share(placed, log.get());
         } else if (placed.phase == Phase.MOVING) {
             return offer(placed);
-        } else if (placed.phase == Phase.UNCONFIRMED && isAbsentFrom(logs().listed(), placed)) {
+        } else if (placed.phase == Phase.UNCONFIRMED && catalogs.isAbsentFrom(logs().listed(), placed)) {
             placed.phase = Phase.OWN;
         }
         return placed.phase == Phase.OWN;

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -276,25 +275,32 @@ public final class SliceReconciler implements SliceOwners {
         for (int number : numbers) {
             String group = GroupLayout.nameOf(key, number);
             node.checks().learn(group, contacts);
-            Supplier<CompletionStage<Slices>> own =
-                    () -> node.query(group, consistency, SplitCommand.GetSlices::new, TIMEOUT);
+            boolean mayBeCopy = !logs.isEmpty() && number != 0;
             replies.put(
                     number,
-                    logs.isEmpty() || number == 0
-                            ? own.get()
-                            : node.<MoveCommand.Progress>query(
-                                            group, consistency, MoveCommand.GetProgress::new, TIMEOUT)
-                                    .handle((copied, failure) -> failure != null || copied.isComplete()
-                                            ? own.get()
-                                            : CompletableFuture.completedFuture(
-                                                    countsPartialCopy && copied.moveId() != 0
-                                                            ? new Slices(0, EntityTypeKey.SLICES, false, "")
-                                                            : null))
-                                    .thenCompose(slices -> slices));
+                    mayBeCopy ? slicesOfCopy(group, consistency, countsPartialCopy) : ownSlices(group, consistency));
         }
         NavigableMap<Integer, Slices> found = new TreeMap<>();
         replies.forEach((number, reply) -> await(reply).ifPresent(slices -> found.put(number, slices)));
         return found;
+    }
+
+    private CompletionStage<Slices> ownSlices(String group, Consistency consistency) {
+        return node.query(group, consistency, SplitCommand.GetSlices::new, TIMEOUT);
+    }
+
+    /** Asks a group that a move may have created. The result is null if it has an incomplete copy that does not count. */
+    private CompletionStage<Slices> slicesOfCopy(String group, Consistency consistency, boolean countsPartialCopy) {
+        return node.<MoveCommand.Progress>query(group, consistency, MoveCommand.GetProgress::new, TIMEOUT)
+                .handle((copied, failure) -> {
+                    if (failure != null || copied.isComplete()) {
+                        return ownSlices(group, consistency);
+                    }
+                    boolean counts = countsPartialCopy && copied.moveId() != 0;
+                    return CompletableFuture.completedFuture(
+                            counts ? new Slices(0, EntityTypeKey.SLICES, false, "") : null);
+                })
+                .thenCompose(slices -> slices);
     }
 
     private <T> Optional<T> ask(int group, Function<ActorRef<T>, EntityCommand<?>> command) {

@@ -17,8 +17,7 @@
 
   <properties>
     <module.name>org.uitto.entities</module.name>
-    <!-- They wait for their nodes half of the time. -->
-    <tests.at-once>3</tests.at-once>
+    <tests.at-once>${tests.waiting-at-once}</tests.at-once>
     <tests.jar.phase>package</tests.jar.phase>
     <!-- The architecture rules are in the parent. Their engine would log to Maven's console here. -->
     <surefire.excludeJUnit5Engines>archunit</surefire.excludeJUnit5Engines>
@@ -135,7 +134,6 @@
       <id>long</id>
       <properties>
         <tests.jit-level>4</tests.jit-level>
-        <tests.at-once>2</tests.at-once>
       </properties>
     </profile>
   </profiles>

@@ -97,8 +97,6 @@
     <argLine/>
     <!-- The test processes of a module. Each needs seconds to warm up, and .mvn/maven.config builds three modules at once. -->
     <tests.at-once>1</tests.at-once>
-    <!-- The same for modules whose tests wait for their nodes half of the time. -->
-    <tests.waiting-at-once>5</tests.waiting-at-once>
     <!-- The tests of backups wait longest, and then do so beside the others. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <!-- As in .mvn/jvm.config: tests end before the second compiler would pay, and need half the processor time without it. -->
@@ -653,7 +651,6 @@
       <properties>
         <groups>thorough,seeds</groups>
         <excludedGroups>long</excludedGroups>
-        <tests.waiting-at-once>3</tests.waiting-at-once>
         <tests.few-seeds>false</tests.few-seeds>
         <surefire.printSummary>true</surefire.printSummary>
         <!-- The longest are among the first then, and nothing waits for them in the end. -->
@@ -666,7 +663,6 @@
       <properties>
         <groups>long</groups>
         <excludedGroups/>
-        <tests.waiting-at-once>2</tests.waiting-at-once>
         <tests.logs/>
         <tests.few-seeds>false</tests.few-seeds>
         <surefire.printSummary>true</surefire.printSummary>

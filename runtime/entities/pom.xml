@@ -17,7 +17,8 @@
 
   <properties>
     <module.name>org.uitto.entities</module.name>
-    <tests.at-once>${tests.waiting-at-once}</tests.at-once>
+    <!-- They wait for their nodes half of the time. -->
+    <tests.at-once>3</tests.at-once>
     <tests.jar.phase>package</tests.jar.phase>
     <!-- The architecture rules are in the parent. Their engine would log to Maven's console here. -->
     <surefire.excludeJUnit5Engines>archunit</surefire.excludeJUnit5Engines>
@@ -134,6 +135,7 @@
       <id>long</id>
       <properties>
         <tests.jit-level>4</tests.jit-level>
+        <tests.at-once>2</tests.at-once>
       </properties>
     </profile>
   </profiles>

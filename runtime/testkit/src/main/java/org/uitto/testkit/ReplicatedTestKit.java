@@ -99,7 +99,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /**
-     * Returns the serialization settings of {@code application.conf} on the class path.
+     * Returns the serialization settings of {@code application.conf} on the class path, and a name for the release, which simulated nodes cannot derive.
      *
      * @hidden
      */
@@ -107,7 +107,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
     public static Config serialization() {
         Config application = ConfigFactory.parseResources(ReplicatedTestKit.class.getClassLoader(), "application.conf")
                 .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-        Config kept = ConfigFactory.empty();
+        Config kept = ConfigFactory.parseString("uitto.release = simulated");
         for (String path : SERIALIZATION) {
             if (application.hasPath(path)) {
                 kept = kept.withValue(path, application.getValue(path));

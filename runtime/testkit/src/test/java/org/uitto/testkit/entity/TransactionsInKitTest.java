@@ -20,11 +20,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.LoggedLines;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.Key;
@@ -152,6 +154,28 @@ class TransactionsInKitTest {
                             .map(row -> Key.of(row.key().parts().get(0)))
                             .collect(Collectors.toSet()));
         });
+    }
+
+    /** After some faults, the nodes compare their releases. */
+    @Test
+    @Tag("thorough")
+    void simulatedNodesKnowThatTheyRunOneRelease() {
+        try (LoggedLines log = new LoggedLines(ActorSystem.class)) {
+            kit("").faults(Faults.random()).seeds(1, 8).check(run -> {
+                for (int owner = 0; owner < 8; owner++) {
+                    String id = "owner-" + owner;
+                    run.transact(tx -> tx.create(Owner.KEY, id, new Owner(id)));
+                    run.runFor(Duration.ofSeconds(1));
+                }
+                run.settle();
+            });
+
+            assertEquals(
+                    List.of(),
+                    log.all().stream()
+                            .filter(line -> line.contains("uitto.release"))
+                            .toList());
+        }
     }
 
     /** Its first write is refused without the owner, and changes no reply. So only the query can show a conflict. */

@@ -88,7 +88,7 @@ public final class OperatorCommand extends RootCommand implements ApplicationSet
                 .add("ids", IdsCommand.class, "List the ids of the entities of a type")
                 .add("query", QueryCommand.class, "List the views of a type, or print the rows of one")
                 .add("export", ExportCommand.class, "Print all states or events of a type as JSON Lines")
-                .add("unique", UniqueKeysCommand.class, "List duplicate keys, or allow removing a constraint")
+                .add("unique", UniqueKeysCommand.class, "Find a key, list duplicates, or allow a removal")
                 .add("rebuild", RebuildCommand.class, "Recompute the states of entities from their events")
                 .add("messages", MessagesCommand.class, "List, retry or discard durable messages")
                 .add("erase", EraseCommand.class, "Erase an entity from all disks")

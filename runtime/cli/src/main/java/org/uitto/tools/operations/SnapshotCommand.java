@@ -115,7 +115,8 @@ public final class SnapshotCommand extends ClusterCommand {
                     printError(linePrefix + "refused: a snapshot is already in progress. Wait for it, and see \"status "
                             + group + "\".");
                 case FAILED ->
-                    printError(linePrefix + "failed: " + outcome.trouble().orElse("for an unknown reason") + ".");
+                    printError(linePrefix + "failed: "
+                            + outcome.trouble().orElse("for an unknown reason").replaceFirst("\\.$", "") + ".");
             }
             return succeeded;
         } catch (CompletionException e) {

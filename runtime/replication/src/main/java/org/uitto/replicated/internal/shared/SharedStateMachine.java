@@ -533,8 +533,9 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                             || runner.store.versions().hasUnknownData())) {
                 all.add(new Constraints(
                         List.of(),
-                        UnreadableValues.NONE.plus("The release lacks a stored field of " + runner.row.name()
-                                + ", so it rejects updates. Restore the field, or give up its values with @Removed."),
+                        UnreadableValues.NONE.plus(
+                                "The release lacks a stored field of " + runner.row.name()
+                                        + ", so it rejects updates. The node's log names the field. Restore it, or give up its values with @Removed."),
                         false));
             }
         });

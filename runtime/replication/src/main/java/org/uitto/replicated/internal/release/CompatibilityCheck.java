@@ -68,10 +68,9 @@ final class CompatibilityCheck {
                 .plus(new UnreadableValues(migrations.size(), migrations))
                 .plus(outdatedClasses());
         return checks.definition.logsStates() && skipsData() && !servesNothing()
-                ? all.plus(
-                        "The release lacks "
-                                + (checks.applied.skipped().isEmpty() ? "a stored field" : checks.applied.skipped())
-                                + ", so it rejects updates. The node's log names the field. Restore it, or give up its values with @Removed.")
+                ? all.plus("The release lacks "
+                        + (checks.applied.skipped().isEmpty() ? "a stored field" : checks.applied.skipped())
+                        + ", so it rejects updates. Restore the field, or give up its values with @Removed.")
                 : all;
     }
 

@@ -373,6 +373,9 @@ public final class ProgramWorkload implements Workload {
             cluster.count("OUTCOME: VIEW KEPT WORKING");
         }
         if (program.has(Operation.REBUILD)) {
+            // The history lacks the states between a repair and its reversal, so no query may see them.
+            world.runUntil(views::isIdle, EntityCluster.LIMIT);
+            HistoryChecker.require(views.isIdle(), "A query has no result");
             history.models.forEach((id, model) -> {
                 RepairChecker repairs = new RepairChecker(cluster, id, model);
                 repairs.check(expected -> checkRepaired(id, expected, states));

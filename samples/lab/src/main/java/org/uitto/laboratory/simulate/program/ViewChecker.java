@@ -93,6 +93,9 @@ final class ViewChecker {
     private final SeededRandom random;
     private final List<Answer> answers = new ArrayList<>();
 
+    /** The process of each query that has no result yet. */
+    private final List<EntityProcess> waitingSenders = new ArrayList<>();
+
     /** The model of each entity at the latest check. */
     Map<String, ReferenceModel> models = Map.of();
 
@@ -126,7 +129,9 @@ final class ViewChecker {
         long sentNanos = world.nowNanos();
         String sender = process.process().toString();
         boolean mayFail = query.view == CartView.FAILING && random.chance(0.3);
+        waitingSenders.add(process);
         run(process, query, !mayFail).whenComplete((result, thrown) -> {
+            waitingSenders.remove(process);
             if (thrown == null) {
                 answers.add(new Answer(query, sender, sentNanos, world.nowNanos(), result));
             } else if (process.process().isAlive()
@@ -135,6 +140,10 @@ final class ViewChecker {
                 world.fail(new AssertionError("A query failed: " + query + ": " + thrown, thrown));
             }
         });
+    }
+
+    boolean isIdle() {
+        return waitingSenders.stream().noneMatch(sender -> sender.process().isAlive());
     }
 
     private boolean isAllowed(Throwable failure) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.journal.JournalWatch;
+import org.uitto.laboratory.simulate.ClusterPreset;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.role.GroupStatus;
 import org.uitto.samples.counter.Counter;
@@ -39,7 +40,7 @@ import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.tools.cli.OperatorCommand;
 import org.uitto.tools.server.ServingNode;
 
-/** No module uses the JVM's common pool, which the application may block. The laboratory runs in its own processes and is exempt. */
+/** No module uses the JVM's common pool, which the application may block. The laboratory runs in its own processes and is exempt, apart from the simulation, whose seeds must run the same each time. */
 @Tag("thorough")
 class CommonPoolArchitectureTest {
     @ParameterizedTest
@@ -56,7 +57,8 @@ class CommonPoolArchitectureTest {
                 OperatorCommand.class,
                 EmbeddedRedis.class,
                 EmbeddedEtcd.class,
-                Counter.class
+                Counter.class,
+                ClusterPreset.class
             })
     void moduleNamesAnExecutorEverywhere(Class<?> ofModule) throws Exception {
         Path module = Path.of(
@@ -102,7 +104,8 @@ class CommonPoolArchitectureTest {
         List<Path> classes;
         try (Stream<Path> files = Files.walk(root.resolve("org/uitto"))) {
             classes = files.filter(file -> file.toString().endsWith(".class"))
-                    .filter(file -> !file.startsWith(root.resolve("org/uitto/laboratory")))
+                    .filter(file -> !file.startsWith(root.resolve("org/uitto/laboratory"))
+                            || file.startsWith(root.resolve("org/uitto/laboratory/simulate")))
                     .toList();
         }
         assertTrue(classes.size() > 10, "too few classes in " + root);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.internal.rebuild.RebuiltState;
@@ -328,7 +329,8 @@ public final class ChainWorkload implements Workload {
         for (String group : groups) {
             cluster.retry(
                     violation,
-                    () -> events.currentEvents(EntityEvent.class, group, EventOffset.NONE)
+                    () -> CompletionStageConverter.direct(events.currentEvents(
+                                    EntityEvent.class, group, EventOffset.NONE)
                             .mapError(EventsGoneException.class, gone -> {
                                 cluster.require(false, violation, gone);
                                 return gone;
@@ -340,7 +342,7 @@ public final class ChainWorkload implements Workload {
                                                     happened.event(Event.class).hash());
                                         }
                                     },
-                                    process.system()));
+                                    process.system())));
         }
         cluster.require(missing.isEmpty(), violation, missing.size() + " events are in none of " + groups);
     }

@@ -20,6 +20,7 @@ import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
 import org.uitto.balance.BalanceGoal;
 import org.uitto.balance.Balancing;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.history.EventPage;
@@ -241,12 +242,13 @@ public final class OperatorCommands {
         ActorSystem<?> system = cluster.systemOf(node).system();
         return cluster.replicaOf(node, new GroupId(group))
                 .flatMap(ObservedReplica::ref)
-                .flatMap(replica -> cluster.join(AskPattern.<ReplicaInput, EventPage>ask(
-                                replica,
-                                replyTo -> new ReplicaInput.GetEvents(index, replyTo),
-                                REPLY_TIMEOUT,
-                                system.scheduler())
-                        .handle((page, timeout) -> Optional.ofNullable(page))));
+                .flatMap(replica ->
+                        cluster.join(CompletionStageConverter.direct(AskPattern.<ReplicaInput, EventPage>ask(
+                                        replica,
+                                        replyTo -> new ReplicaInput.GetEvents(index, replyTo),
+                                        REPLY_TIMEOUT,
+                                        system.scheduler()))
+                                .handle((page, timeout) -> Optional.ofNullable(page))));
     }
 
     /** Splits the group that owns {@code slice}, unless it starts there. Returns the group that does. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityEvent;
@@ -66,12 +67,12 @@ record Imports(Program program, EntityCluster cluster, ProgramRequests client, S
                 .layout(TIMEOUT)
                 .thenCompose(layout -> {
                     String owner = GroupLayout.nameOf(Cart.KEY, layout.ownerOf(Cart.KEY.sliceOf(entityId)));
-                    return AskPattern.<Object, ImportAnswer>ask(
+                    return CompletionStageConverter.direct(AskPattern.<Object, ImportAnswer>ask(
                             operator.process().raft().ref(Object.class, owner),
                             replyTo -> new EntityCommand.Import<>(
                                     entityId, "Cart|", from, events.subList(from, to), to == events.size(), replyTo),
                             TIMEOUT,
-                            system.scheduler());
+                            system.scheduler()));
                 })
                 .exceptionallyCompose(
                         failure -> StageFailures.causeOf(failure) instanceof ReplicationException.DuplicateKey

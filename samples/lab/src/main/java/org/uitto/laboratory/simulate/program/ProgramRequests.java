@@ -16,6 +16,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
@@ -149,7 +150,7 @@ final class ProgramRequests {
                         : entity.ask(command, TIMEOUT);
         request.isAbandoned |= cluster.nodes().contains(sender.process().id());
         CompletableFuture<StatusReply<View>> result =
-                outcome.toCompletableFuture().copy();
+                CompletionStageConverter.direct(outcome).toCompletableFuture();
 
         var unused = result.whenComplete((reply, failure) -> world.after(0, () -> {
             request.isAbandoned |= !sender.process().isAlive();

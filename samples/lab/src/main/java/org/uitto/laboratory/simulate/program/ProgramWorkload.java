@@ -23,6 +23,7 @@ import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
@@ -409,7 +410,8 @@ public final class ProgramWorkload implements Workload {
     private <T> List<T> readAll(Supplier<Source<T, ?>> source) {
         return cluster.retry(
                 "A stream keeps failing",
-                () -> source.get().runWith(Sink.<T>seq(), operator().process().system()));
+                () -> CompletionStageConverter.direct(
+                        source.get().runWith(Sink.<T>seq(), operator().process().system())));
     }
 
     /** Stops the clients, resumes the entities, waits until nothing is left to do and the states stay the same, and returns these. */

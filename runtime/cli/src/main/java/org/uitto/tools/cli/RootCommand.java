@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.text.internal.Sentences;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.operations.ArgumentTypes;
@@ -153,7 +154,7 @@ public abstract class RootCommand {
         } else {
             advice = "It may have taken effect, or may still do so.";
         }
-        return String.valueOf(failure.getMessage()).replaceFirst("\\.$", "") + ". " + advice;
+        return Sentences.withFinalPeriod(String.valueOf(failure.getMessage())) + " " + advice;
     }
 
     static final class Version implements IVersionProvider {

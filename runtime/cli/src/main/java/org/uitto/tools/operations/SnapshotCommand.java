@@ -10,6 +10,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.text.internal.NameSuggester;
+import org.uitto.text.internal.Sentences;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ClusterView.Replica;
@@ -116,7 +117,7 @@ public final class SnapshotCommand extends ClusterCommand {
                             + group + "\".");
                 case FAILED ->
                     printError(linePrefix + "failed: "
-                            + outcome.trouble().orElse("for an unknown reason").replaceFirst("\\.$", "") + ".");
+                            + Sentences.withFinalPeriod(outcome.trouble().orElse("for an unknown reason")));
             }
             return succeeded;
         } catch (CompletionException e) {

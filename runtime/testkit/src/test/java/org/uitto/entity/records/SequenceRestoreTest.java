@@ -74,8 +74,7 @@ class SequenceRestoreTest {
         Raft.get(system)
                 .operations()
                 .backups()
-                .make(new Backups.Wanted(
-                        List.of(), folder.resolve(name + ".uitto"), Optional.empty(), Duration.ofSeconds(60)))
+                .make(new Backups.Wanted(List.of(), folder.resolve(name + ".uitto"), Optional.empty(), TIMEOUT))
                 .toCompletableFuture()
                 .join();
     }

@@ -28,6 +28,7 @@ import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.shared.Catalog.Row;
 import org.uitto.store.internal.StoreException;
+import org.uitto.text.internal.Sentences;
 
 /**
  * Starts, tracks and stops the {@link PartRunner}s of one replica, as its committed state and the application's types require. A part that cannot start stays suspended, and
@@ -283,12 +284,11 @@ final class PartRunners {
         String reason = "This node cannot load " + row.name() + ", whose data is kept: "
                 + (GroupMemoryLimit.isOutOfMemory(cause)
                         ? "it does not fit into the heap. Restart the node with a larger -Xmx; see docs/operate/sizing.md."
-                        : String.valueOf(
-                                                cause instanceof CodecException
-                                                        ? cause.getMessage()
-                                                        : ApplicationExceptionPolicy.describe(cause))
-                                        .replaceFirst("\\.$", "")
-                                + ". Roll the release back, or correct it; see docs/operate/releases.md.");
+                        : Sentences.withFinalPeriod(
+                                        cause instanceof CodecException
+                                                ? String.valueOf(cause.getMessage())
+                                                : ApplicationExceptionPolicy.describe(cause))
+                                + " Roll the release back, or correct it; see docs/operate/releases.md.");
         failures.put(row.name(), reason);
         onEnded(row);
         listener.onFailed(row.name());

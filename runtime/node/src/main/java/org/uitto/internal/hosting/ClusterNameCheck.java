@@ -54,13 +54,22 @@ public final class ClusterNameCheck {
     /** See {@link org.uitto.role.internal.PeerTransport#admits}. */
     boolean admits(PeerEnvelope envelope, Runnable redeliver) {
         int version = envelope.senderInfo().version();
-        Optional<String> sender = ReplicaAddress.parse(envelope.contact())
-                .map(address -> address.contact().toString());
+        Optional<String> sender = senderOf(envelope);
         if (version < ProtocolVersion.SIXTH || sender.isEmpty() || isAdmitted(sender.get())) {
             return true;
         }
         check(sender.get(), () -> census.clusterName(sender.get(), version, TIMEOUT), redeliver);
         return false;
+    }
+
+    static Optional<String> senderOf(PeerEnvelope envelope) {
+        return ReplicaAddress.parse(envelope.contact())
+                .map(address -> address.contact().toString());
+    }
+
+    /** Returns whether the node at {@code address} has reported another name. */
+    synchronized boolean isRefused(String address) {
+        return refusals.containsKey(address);
     }
 
     /** Runs {@code action} on any thread, unless the node at {@code address} has another name or does not reply. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.NonMemberCheck;
@@ -117,6 +118,7 @@ final class GroupBootstrap {
 
         Duration shortest = settings.raft().electionTimeoutMin().dividedBy(others.isEmpty() ? 2 : 1);
         boolean isAlone = bootstrap.members().size() == 1 && others.isEmpty();
+        UnverifiedSenders senders = new UnverifiedSenders(names, bootstrap);
 
         return new ArteryTransport.Discovery(
                 others,
@@ -130,10 +132,12 @@ final class GroupBootstrap {
                 () -> environment.registry().isLoaded()
                                 && !isOutdated(actor, bootstrap)
                                 && !placement.holdsBootstrap(actor.group())
-                        ? absence.unconfirmed()
+                        ? Stream.concat(absence.unconfirmed().stream(), senders.unconfirmed().stream())
+                                .distinct()
+                                .toList()
                         : List.of(settings.self().orElseThrow().toString()),
                 nonMember::isConfirmed,
-                names::admits);
+                senders::admits);
     }
 
     private List<Contact> nodesOutside(Configuration bootstrap) {

@@ -71,6 +71,39 @@ class NodeRegistrySimulationTest {
         assertEquals(Set.of(n(2), n(3), n(4)), cluster.configuration(group).voters());
     }
 
+    /** The settings name only the initial members, so the leader's heartbeats are the only sign of the group. */
+    @Test
+    void emptyInitialMembersDoNotBootstrapWhileTheLeadersClusterNameIsUnknown() {
+        GroupId group = cluster.groups.get(0);
+        replace(1, 4);
+        replace(2, 5);
+        List<NodeId> initial = cluster.nodes().subList(0, 3);
+        cluster.kill(n(6));
+        initial.forEach(cluster::kill);
+        initial.forEach(cluster::wipe);
+        cluster.await(() -> cluster.leaderOf(group).isPresent());
+        List<String> lostNames = new ArrayList<>();
+        cluster.dropIf(
+                (from, message) -> !initial.contains(from) && message instanceof String name && lostNames.add(name));
+
+        initial.forEach(cluster::start);
+        cluster.run(10);
+        assertFalse(lostNames.isEmpty());
+        assertEquals(
+                List.of(0L, 0L, 0L), initial.stream().map(this::lastIndexOn).toList());
+
+        cluster.dropIf((from, message) -> false);
+        cluster.await(() -> lastIndexOn(n(3)) > 0);
+        assertEquals(0, lastIndexOn(n(1)));
+    }
+
+    private long lastIndexOn(NodeId node) {
+        return cluster.join(cluster.raft(node).operations().status("g0", SimulatedCluster.addressOf(node), TIMEOUT))
+                .group()
+                .lastLog()
+                .index();
+    }
+
     @Test
     void aNewGroupStartsAndIsFoundAfterAllConfiguredNodesAreGone() {
         for (int old = 1; old <= 3; old++) {

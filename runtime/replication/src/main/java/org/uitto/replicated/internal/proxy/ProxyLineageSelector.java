@@ -8,8 +8,8 @@ import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 /**
  * Decides which history of a group a proxy follows. The proxy keeps to the history of the first leader that it finds. It moves only to a
  * history that {@linkplain Lineage#supersedes supersedes} it, and only if its own has no leader during a grace period, so that one restored
- * node does not draw clients away from a healthy majority. On a member, the history of its own replica takes precedence over any restored
- * one. Not thread-safe.
+ * node does not draw clients away from a healthy majority. On a member, the history of its own replica takes precedence over any other.
+ * Not thread-safe.
  */
 final class ProxyLineageSelector {
     /** The treatment of one {@link LeaderInfo}. */
@@ -46,13 +46,18 @@ final class ProxyLineageSelector {
         abandonedId = lineage.currentId();
     }
 
-    /** Returns whether {@code other} was started by a restore or recovery in which this node's replica takes no part. */
+    /**
+     * Returns whether this node's replica takes no part in {@code other}. While the replica is loading, only a restored or recovered history counts as
+     * foreign, so that an ordinary start does not wait for it.
+     */
     static boolean isForeign(Lineage other, IntSupplier localHistory) {
-        if (!other.isKnown() || other.current().startedAtMillis() == 0) {
+        if (!other.isKnown()) {
             return false;
         }
         int local = localHistory.getAsInt();
-        return local != Lineage.NO_ID && local != other.currentId();
+        return local == ReplicaLocator.LOADING
+                ? other.current().startedAtMillis() != 0
+                : local != Lineage.NO_ID && local != other.currentId();
     }
 
     /** @param local see {@link ReplicaLocator#localHistory} */
@@ -113,7 +118,7 @@ final class ProxyLineageSelector {
 
     private Verdict refuseForeign(LeaderInfo info, Lineage other, int local) {
         refusal = "The leader at " + info.contact().orElseThrow().replaceFirst("~.*", "")
-                + " is in the restored or recovered history " + other.currentId()
+                + " is in history " + other.currentId()
                 + ", but this node is a member of history " + local
                 + ". Delete the data of the nodes whose history is not wanted; see docs/operate/runbook.md";
         return refused(other);

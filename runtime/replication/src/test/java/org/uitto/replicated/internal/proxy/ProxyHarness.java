@@ -94,6 +94,9 @@ final class ProxyHarness implements AutoCloseable {
     /** Whether the replicas are in the proxy's process. */
     volatile boolean isLocal;
 
+    /** The history of the replica on the proxy's node. */
+    volatile int localHistory = Lineage.NO_ID;
+
     ProxyHarness(boolean local) {
         isLocal = local;
         List.of("x", "y", "z", "w").forEach(this::addReplica);
@@ -117,6 +120,11 @@ final class ProxyHarness implements AutoCloseable {
             @Override
             public boolean isLocal(ActorRef<ReplicaInput> replica) {
                 return isLocal;
+            }
+
+            @Override
+            public int localHistory() {
+                return localHistory;
             }
         };
         ProxySetup setup = new ProxySetup("words", locator, SETTINGS, nowNanos::get, new ProxyLimits(nowNanos::get));

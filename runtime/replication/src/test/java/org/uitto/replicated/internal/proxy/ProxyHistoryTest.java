@@ -63,6 +63,34 @@ class ProxyHistoryTest {
     }
 
     @Test
+    void aMemberIgnoresAnUnrelatedLeaderThatRepliesFirst() {
+        harness.localHistory = ORIGINAL.currentId();
+        leads(9, "y", UNRELATED);
+        harness.tell("word");
+
+        leads(1, "x", ORIGINAL);
+
+        assertEquals(1, harness.batchAt("x").header().term());
+        harness.assertNothingSentTo("y");
+    }
+
+    @Test
+    void aMemberLeavesAnUnrelatedLeaderWhenItsReplicaHasLoaded() {
+        harness.localHistory = ReplicaLocator.LOADING;
+        leads(9, "y", UNRELATED);
+        harness.advance(Duration.ofMillis(1));
+
+        harness.localHistory = ORIGINAL.currentId();
+        harness.tell("word");
+        harness.advance(Duration.ofMillis(1));
+        leads(1, "x", ORIGINAL);
+        harness.advance(GRACE_PERIOD);
+
+        assertEquals(1, harness.batchAt("x").header().term());
+        harness.assertNothingSentTo("y");
+    }
+
+    @Test
     void sendsNothingToARebuiltGroupWhoseLeaderHasTheSameAddressAndTerm() {
         leads(1, "x", ORIGINAL);
         harness.advance(Duration.ofSeconds(5));

@@ -85,6 +85,12 @@ class ProgramSimulationTest {
         assertTrue(run(152, 152).contains("MIXED: RECOVER"));
     }
 
+    @Tag("thorough")
+    @Test
+    void oldNodesSendNoDurableMessagesToANewCluster() {
+        assertTrue(run(152_007_417, 152_007_417).containsAll(Set.of("NEW_CLUSTER", "PROGRAM: MESSAGES")));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

@@ -135,9 +135,11 @@ final class ConcurrentOperations {
     private CompletionStage<?> split(boolean mustSucceed) {
         int slice = chooseSlice();
         return remoteType().split(slice, SPLIT_TIMEOUT).handle((group, failure) -> {
-            // No release stores a value that its predecessor cannot represent.
+            // No release stores a value that its predecessor cannot represent, but a refused snapshot also counts as
+            // skipped data.
             boolean mayFail = !mustSucceed
-                    && !String.valueOf(failure).contains("skip data")
+                    && (!String.valueOf(failure).contains("skip data")
+                            || cluster.workload().mayRefuseSnapshots())
                     && (failure instanceof TimeoutException || failure instanceof IllegalStateException);
             cluster.require(
                     failure == null ? group.minSlice() == slice : mayFail, "A split failed", slice, group, failure);

@@ -46,6 +46,11 @@ public interface Workload {
         return false;
     }
 
+    /** Returns whether a node may refuse the snapshot of a peer, whose release has removed a field. */
+    default boolean mayRefuseSnapshots() {
+        return false;
+    }
+
     /** Returns the next entity to erase, if there is one. */
     Optional<String> nextToErase();
 

@@ -316,16 +316,21 @@ final class HistoryChecker {
                     || breaksView(request)
                     || (request.mayMeetOlderRelease
                             && String.valueOf(failure.getMessage()).contains("could lose values"))
-                    || (program.has(Operation.UPDATE)
-                            && program.style() == Program.Style.DURABLE_STATE
-                            && program.has(Feature.DECLARED_VERSIONS)
-                            && String.valueOf(failure.getMessage()).contains("could overwrite values of version 2"))
+                    || isWriteOfOlderVersion(program, failure)
                     || (request.mayMeetRemovedField
                             && String.valueOf(failure.getMessage()).contains("A release has removed"))
                     || mayDropStash(request);
         }
         boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;
         return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+    }
+
+    /** Returns whether {@code failure} rejects a durable state of an older {@code @SchemaVersion}, and the program can have one. */
+    static boolean isWriteOfOlderVersion(Program program, Throwable failure) {
+        return program.has(Operation.UPDATE)
+                && program.style() == Program.Style.DURABLE_STATE
+                && program.has(Feature.DECLARED_VERSIONS)
+                && String.valueOf(failure.getMessage()).contains("could overwrite values of version 2");
     }
 
     private static boolean breaksView(Request request) {

@@ -265,6 +265,11 @@ public final class ProgramWorkload implements Workload {
     }
 
     @Override
+    public boolean mayRefuseSnapshots() {
+        return rollouts.mayLackFields();
+    }
+
+    @Override
     public Optional<String> nextToErase() {
         String entityId = cluster.clients().anyEntity();
         if (cluster.setup().isShared() && cluster.checksLogs()) {

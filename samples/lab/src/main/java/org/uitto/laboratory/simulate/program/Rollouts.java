@@ -95,12 +95,20 @@ final class Rollouts {
 
     /** Returns whether a release may run on states in which a later one has filled or removed a field.  */
     boolean mayHaveOtherFields() {
-        return Stream.of(Edit.FILL_FIELD, Edit.REMOVE_JDK_FIELD, Edit.REMOVE_MIGRATION)
-                .anyMatch(edit -> systems.keySet().stream()
-                                .map(edits -> edits.contains(edit))
-                                .distinct()
-                                .count()
-                        > 1);
+        return differIn(Edit.FILL_FIELD) || mayLackFields();
+    }
+
+    /** Returns whether a release may get states from which a later one has removed a field. */
+    boolean mayLackFields() {
+        return differIn(Edit.REMOVE_JDK_FIELD) || differIn(Edit.REMOVE_MIGRATION);
+    }
+
+    private boolean differIn(Edit edit) {
+        return systems.keySet().stream()
+                        .map(edits -> edits.contains(edit))
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     /** Deploys a release with a few edits, and may roll it back. A faulty one may come first. */

@@ -235,6 +235,7 @@ final class TransactionChecker {
             return call.query != null && (unavailable.isBuilding() || hasUpdates);
         } else if (failure instanceof ReplicationException.Rejected) {
             return (kinds.contains(Kind.FAIL) && message.contains("fails on purpose"))
+                    || HistoryChecker.isWriteOfOlderVersion(program, failure)
                     || (program.has(Feature.STASH)
                             && (message.contains("was stashed") || message.contains("stash is full")))
                     || (message.contains("follows another write")

@@ -53,6 +53,10 @@ final class ReadQueue {
     private final Backoff indexBackoff;
     private List<PendingCommand> needsIndex = new ArrayList<>();
     private Optional<IndexRequest> pendingRequest = Optional.empty();
+
+    /** Whether the last tick has found {@link #pendingRequest} overdue. Its reads may all have timed out before. */
+    private boolean wasRequestOverdue;
+
     private Optional<KnownIndex> knownIndex = Optional.empty();
     /** The reads that can be sent, by required index and then in arrival order. */
     private final TreeMap<Long, ArrayDeque<PendingCommand>> ready = new TreeMap<>();
@@ -339,7 +343,7 @@ final class ReadQueue {
      */
     boolean suspectsLeader(long nowNanos) {
         ArrayDeque<PendingCommand> byLease = ready.get(ReadBatch.BY_LEASE);
-        return (!needsIndex.isEmpty() && isLate(needsIndex.get(0), nowNanos))
+        return (!needsIndex.isEmpty() && (wasRequestOverdue || isLate(needsIndex.get(0), nowNanos)))
                 || (byLease != null && isLate(byLease.getFirst(), nowNanos));
     }
 
@@ -353,7 +357,10 @@ final class ReadQueue {
      */
     List<PendingCommand> tick(long nowNanos) {
         resumePaused();
-        pendingRequest.filter(request -> indexBackoff.isDue(nowNanos)).ifPresent(this::requeue);
+        wasRequestOverdue = pendingRequest.isPresent() && indexBackoff.isDue(nowNanos);
+        if (wasRequestOverdue) {
+            requeue(pendingRequest.orElseThrow());
+        }
         List<SentReads> overdue = new ArrayList<>();
         sent.removeIf(reads -> isOverdue(reads, nowNanos) && overdue.add(reads));
         if (overdue.stream().anyMatch(reads -> reads.contact().equals(nearest()))) {

@@ -78,11 +78,11 @@ class ProxyHistoryTest {
     void aMemberLeavesAnUnrelatedLeaderWhenItsReplicaHasLoaded() {
         harness.localHistory = ReplicaLocator.LOADING;
         leads(9, "y", UNRELATED);
-        harness.advance(Duration.ofMillis(1));
+        harness.awaitProcessed();
 
         harness.localHistory = ORIGINAL.currentId();
         harness.tell("word");
-        harness.advance(Duration.ofMillis(1));
+        harness.awaitProcessed();
         leads(1, "x", ORIGINAL);
         harness.advance(GRACE_PERIOD);
 

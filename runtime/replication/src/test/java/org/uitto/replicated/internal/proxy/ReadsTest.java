@@ -145,6 +145,20 @@ class ReadsTest {
         assertReply("fresh", reply);
     }
 
+    /** The request for the next read waits longer than that read, so no later tick would find it overdue. */
+    @Test
+    void looksForANewLeaderWhenAReadIndexRequestHasOutlastedItsReads() {
+        harness.announceLeader(1, "x");
+        harness.tellRead(Consistency.linearizable());
+        harness.advance(ProxyHarness.SETTINGS.giveUpAfter().multipliedBy(2));
+        long queries = harness.leaderQueriesAt("y");
+
+        harness.tellRead(Consistency.linearizable());
+        harness.advance(ProxyHarness.SETTINGS.giveUpAfter().dividedBy(4));
+
+        assertEquals(queries + 1, harness.leaderQueriesAt("y"));
+    }
+
     @Test
     void staysWithTheNearestReplicaWhenALeaseReadIsOverdue() {
         harness.announceLeader(1, "z");

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -24,6 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -300,6 +306,39 @@ class OperatorCertificateTest {
 
         await().atMost(TIMEOUT).until(() -> certificates.refusal(peers.get(1)).isPresent());
         assertEquals(Optional.empty(), certificates.refusal(peers.get(0)));
+    }
+
+    @Test
+    void onlyANodeWarnsOfACancelledHandshake() throws IOException {
+        ActorSystem<Void> client = client("client");
+        ActorSystem<Void> node = start("node", "uitto.node = z, pekko.remote.artery.canonical.port = 0");
+
+        LoggingTestKit.warn("it cancelled the TLS handshake")
+                .withOccurrences(0)
+                .expect(client, () -> cancelHandshakeWith(client));
+        LoggingTestKit.warn("it cancelled the TLS handshake").expect(node, () -> cancelHandshakeWith(node));
+    }
+
+    /** The peer closes its connection after its first message, so its alert is not encrypted yet. */
+    private static SSLException cancelHandshakeWith(ActorSystem<Void> system) {
+        SSLEngine server = new NodeKeys(Adapter.toClassic(system)).createServerSSLEngine("127.0.0.1", 0);
+        return assertThrows(SSLException.class, () -> {
+            SSLEngine peer = SSLContext.getDefault().createSSLEngine();
+            peer.setUseClientMode(true);
+            transfer(peer, server);
+            server.getDelegatedTask().run();
+            while (server.getHandshakeStatus() == SSLEngineResult.HandshakeStatus.NEED_WRAP) {
+                server.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(1 << 16));
+            }
+            peer.closeOutbound();
+            transfer(peer, server);
+        });
+    }
+
+    private static void transfer(SSLEngine from, SSLEngine to) throws SSLException {
+        ByteBuffer record = ByteBuffer.allocate(1 << 16);
+        from.wrap(ByteBuffer.allocate(0), record);
+        to.unwrap(record.flip(), ByteBuffer.allocate(1 << 16));
     }
 
     @Test

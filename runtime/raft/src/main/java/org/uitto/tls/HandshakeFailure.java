@@ -32,7 +32,7 @@ final class HandshakeFailure {
         String text = String.valueOf(reason.getMessage());
         if (text.toLowerCase(Locale.ROOT).contains("empty client certificate chain")) {
             return "it presented no certificate, or has none from a CA that is trusted here";
-        } else if (text.contains(UNENCRYPTED_ALERT)) {
+        } else if (isCancellation(reason)) {
             return "it cancelled the TLS handshake, which is harmless if one of the two processes was stopping";
         } else if (!text.contains(ALERT)) {
             return "the TLS handshake failed: " + text;
@@ -42,6 +42,11 @@ final class HandshakeFailure {
                 ? "it does not accept the certificate of this process (" + alert + "), " + diagnoseOwnCertificate(own)
                 : "it aborted the TLS handshake (" + alert
                         + "). Both sides need the same protocol and enabled-algorithms in pekko.remote.artery.ssl.config-ssl-engine";
+    }
+
+    /** Returns whether the peer has ended the handshake early, as it does when one of the two processes stops. */
+    static boolean isCancellation(Exception reason) {
+        return String.valueOf(reason.getMessage()).contains(UNENCRYPTED_ALERT);
     }
 
     private static String diagnoseOwnCertificate(KeyFiles own) {

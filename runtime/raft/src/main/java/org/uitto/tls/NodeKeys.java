@@ -133,9 +133,14 @@ public final class NodeKeys implements SSLEngineProvider {
                 ? withoutKeys(false)
                 : new FailureReportingEngine(
                         current.createServerSSLEngine(hostname, port),
-                        reason -> failureLog.log(
-                                "An inbound TLS connection to this node failed",
-                                HandshakeFailure.explain(reason, current.files())));
+                        reason -> onInboundFailure(reason, current.files()));
+    }
+
+    /** A command-line client stops at once, which cancels the connections that nodes are just opening to it. */
+    private void onInboundFailure(Exception reason, KeyFiles own) {
+        if (isNode || !HandshakeFailure.isCancellation(reason)) {
+            failureLog.log("An inbound TLS connection to this node failed", HandshakeFailure.explain(reason, own));
+        }
     }
 
     @Override

@@ -7,8 +7,8 @@ import java.util.List;
  * The application's classes of which a replica stores data in another version than that of its node. A later release must still be able to
  * read those versions; see {@code docs/reference/class-changes.md}.
  *
- * @param isComplete whether all stored data has been checked. It is false while a check is running, while entities have failed, and for a node
- *     before Uitto 0.5
+ * @param isComplete whether all stored data has been checked. It is false while a check is running, while entities have failed, while a type of a shared log is starting or has failed, and for a node
+ *     before Uitto 0.5. The data of a {@linkplain PartStatus.State#SUSPENDED suspended} type is not checked
  * @param found the uses that are known so far, sorted; at most {@value #MAX_NAMED}
  */
 public record OldVersions(boolean isComplete, List<Use> found) {

@@ -80,6 +80,19 @@ record SharedTypes(SortedMap<GroupId, SharedType> byGroup) {
                 .isPresent();
     }
 
+    /** Returns whether a type of {@code log} that a node runs is suspended on {@code node}. */
+    boolean lacksServedType(GroupId log, NodeId node) {
+        return in(log).stream()
+                .filter(SharedType::isServed)
+                .flatMap(type -> Optional.ofNullable(type.nodes().get(node)).stream())
+                .anyMatch(part -> part.state() == State.SUSPENDED);
+    }
+
+    /** Returns whether {@code replica} has checked the data of all types in use for old versions. It cannot read that of a suspended type. */
+    boolean areVersionsChecked(Replica replica) {
+        return replica.status().oldVersions().isComplete() && !lacksServedType(replica.group(), replica.node());
+    }
+
     /** Returns one line for each type and reason, with the nodes on which it is in {@code state}. */
     List<String> problems(State state) {
         List<String> lines = new ArrayList<>();

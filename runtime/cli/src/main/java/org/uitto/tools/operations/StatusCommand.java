@@ -127,10 +127,12 @@ public final class StatusCommand implements Callable<Integer> {
         now.addAll(view.unservedTypes());
         if (json) {
             Map<String, Instant> expiries = raft.operations().certificates().ends();
+            SharedTypes types = view.sharedTypes();
             view.replicas().stream()
                     .filter(replica -> !printed.contains(withoutTimes(replica)))
                     .forEach(replica -> out.println(StatusJson.of(
                                     replica,
+                                    types,
                                     raft.operations().connections(),
                                     Optional.ofNullable(expiries.get(replica.contact())))
                             .put("last_restore_point", backups.flatMap(BackupStatus::lastPoint))));

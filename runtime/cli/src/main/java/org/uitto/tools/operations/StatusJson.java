@@ -23,7 +23,8 @@ final class StatusJson {
      *
      * @param certificateExpiry the expiry time of its node's certificate, if it has presented one
      */
-    static JsonLine of(Replica replica, Connections connections, Optional<Instant> certificateExpiry) {
+    static JsonLine of(
+            Replica replica, SharedTypes types, Connections connections, Optional<Instant> certificateExpiry) {
         ReplicaStatus status = replica.status();
         GroupStatus group = status.group();
         LogStatus log = group.log();
@@ -65,7 +66,7 @@ final class StatusJson {
                 .put("views", status.views().stream().map(StatusJson::view).toList())
                 .put("types", status.parts().stream().map(StatusJson::type).toList())
                 .put("memory_limit", status.memoryLimit())
-                .put("old_versions_checked", status.oldVersions().isComplete())
+                .put("old_versions_checked", types.areVersionsChecked(replica))
                 .put(
                         "old_versions",
                         status.oldVersions().found().stream()

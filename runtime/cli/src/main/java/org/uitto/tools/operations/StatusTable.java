@@ -47,7 +47,7 @@ final class StatusTable {
         SharedTypes types = view.sharedTypes();
         view.byGroup().forEach((group, replicas) -> {
             replicas.forEach(
-                    replica -> rows.add(row(replica, view.asSeenByLeader(replica), view.isNonMember(replica))));
+                    replica -> rows.add(row(replica, view.asSeenByLeader(replica), view.isNonMember(replica), types)));
             types.in(group).forEach(type -> rows.add(rowOf(type, HEADER.size() + 1, HEADER.size() - 1)));
         });
         List<String> lines = new ArrayList<>(aligned(rows));
@@ -106,7 +106,8 @@ final class StatusTable {
                 + (replicas.size() == 1 ? "" : " and " + (replicas.size() - 1) + " more");
     }
 
-    private static List<String> row(Replica replica, Optional<PeerStatus> seen, boolean isNonMember) {
+    private static List<String> row(
+            Replica replica, Optional<PeerStatus> seen, boolean isNonMember, SharedTypes types) {
         ReplicaStatus status = replica.status();
         GroupStatus group = status.group();
         return List.of(
@@ -127,7 +128,7 @@ final class StatusTable {
                 seen.map(peer -> peer.heardMillisAgo() + " ms").orElse("-"),
                 version(group),
                 release(group.version()),
-                String.join(", ", notes(status, seen, isNonMember)),
+                String.join(", ", notes(status, seen, isNonMember, types.areVersionsChecked(replica))),
                 "");
     }
 
@@ -151,7 +152,8 @@ final class StatusTable {
         };
     }
 
-    private static List<String> notes(ReplicaStatus status, Optional<PeerStatus> seen, boolean isNonMember) {
+    private static List<String> notes(
+            ReplicaStatus status, Optional<PeerStatus> seen, boolean isNonMember, boolean areVersionsChecked) {
         List<String> notes = new ArrayList<>();
         if (isNonMember) {
             notes.add("not a member");
@@ -175,8 +177,7 @@ final class StatusTable {
                 .forEach(view -> notes.add((view.isUnique() ? "" : "view ") + view.name()
                         + (status.parts().isEmpty() ? "" : " of " + view.entityType()) + " built to "
                         + view.builtPercent() + " %"));
-        if (status.group().version() >= ProtocolVersion.FIFTH
-                && !status.oldVersions().isComplete()) {
+        if (status.group().version() >= ProtocolVersion.FIFTH && !areVersionsChecked) {
             notes.add("class versions not checked yet");
         }
         return notes;

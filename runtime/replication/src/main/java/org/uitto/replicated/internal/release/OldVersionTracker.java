@@ -22,6 +22,7 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.OldVersions.Use;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.events.EventVersions;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -243,7 +244,9 @@ final class OldVersionTracker implements VersionObserver {
                         && applied.index() >= applied.replayEnd()
                         && applied.index() > 0
                         && applied.skipped().isEmpty()
-                        && checks.failedEntityCount() == 0,
+                        && checks.failedEntityCount() == 0
+                        && checks.countParts(PartStatus.State.STARTING) + checks.countParts(PartStatus.State.FAILED)
+                                == 0,
                 found);
     }
 

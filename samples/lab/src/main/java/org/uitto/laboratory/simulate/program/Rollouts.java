@@ -26,6 +26,7 @@ import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.OldVersions.Place;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.testkit.SeededRandom;
@@ -398,8 +399,9 @@ final class Rollouts {
 
     /** Waits until the status shows no old state, as the manual requires before a migration is removed. An idle group needs a leadership transfer for its snapshot. */
     private void awaitMigration(String group, NodeId node) {
-        Supplier<Optional<OldVersions>> status =
-                () -> commands.status(node, group).map(ReplicaStatus::oldVersions);
+        Supplier<Optional<OldVersions>> status = () -> commands.status(node, group)
+                .filter(Rollouts::hasInitializedCart)
+                .map(ReplicaStatus::oldVersions);
         cluster.await(
                 "Old versions of a state are not converted",
                 () -> {
@@ -412,6 +414,12 @@ final class Rollouts {
                     return isDone;
                 },
                 () -> group + " on " + node + ": " + status.get());
+    }
+
+    private static boolean hasInitializedCart(ReplicaStatus status) {
+        return status.parts().stream()
+                .noneMatch(part -> part.state() == PartStatus.State.SUSPENDED
+                        && part.group().endsWith("-" + Cart.KEY.name()));
     }
 
     private static boolean hasNoOldState(OldVersions versions) {

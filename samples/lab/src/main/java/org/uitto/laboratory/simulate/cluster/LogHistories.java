@@ -4,7 +4,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
 import org.uitto.log.GroupId;
@@ -133,7 +135,8 @@ public final class LogHistories {
 
             @Override
             public void onHalted(RoleState state, String reason, Throwable cause) {
-                if (!(cause.getCause() instanceof SimulatedFault)) {
+                if (Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
+                        .noneMatch(SimulatedFault.class::isInstance)) {
                     halted(node, group, reason);
                 }
             }

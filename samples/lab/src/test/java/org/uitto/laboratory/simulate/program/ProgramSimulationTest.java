@@ -166,6 +166,12 @@ class ProgramSimulationTest {
         assertTrue(runReleases(2171, 2171).contains("NO_SPLIT: CRASH_OF_ALL"));
     }
 
+    @Tag("thorough")
+    @Test
+    void aKilledProcessMayHaltAtTheWriteThatItsCrashHasFailed() {
+        assertTrue(runReleases(237_607_550, 237_607_550).contains("PLANNED: CRASH"));
+    }
+
     @Tag("long")
     @Test
     void aSearchDeploysEveryKindOfRelease() {

@@ -73,7 +73,12 @@ final class LogMetadata implements LogMutation.Handler {
     }
 
     @Override
-    public void onPrefixCompacted(PrefixCompacted compacted) {} // The log ends where it did.
+    public void onPrefixCompacted(PrefixCompacted compacted) {
+        // A replay sees no entries if the compaction has removed them all.
+        if (compacted.base().index() > last.index()) {
+            last = compacted.base();
+        }
+    }
 
     @Override
     public void onSnapshotInstalled(SnapshotInstalled installed) {

@@ -443,6 +443,26 @@ class LogStoreTest {
     }
 
     @Test
+    void reportsTheLastPositionOfALogThatWasRecoveredWithoutEntries() {
+        LogPosition last = new LogPosition(1, 3);
+        StoredSnapshot snapshot =
+                new StoredSnapshot(SnapshotInfo.of(last, Configuration.of(List.of(SELF)), new byte[3]), 1, 1);
+        script.stored(
+                PERSISTENCE_ID,
+                List.of(
+                        new LogMutations(List.of(appended(LogPosition.ZERO, 1, 1, 1))),
+                        new LogMutations(List.of(new PrefixCompacted(snapshot, last)))));
+        script.lose(1);
+        TestProbe<LogNotice> owner = kit.createTestProbe();
+
+        ActorRef store = store(owner);
+        assertEquals(
+                last, owner.expectMessageClass(Recovered.class, TIMEOUT).log().last());
+        write(store, 1, saved(2, "b"));
+        assertEquals(last, owner.expectMessageClass(Persisted.class, TIMEOUT).last());
+    }
+
+    @Test
     @DisplayName("A15 a discarded log restarts empty, with its term and vote and a new storage id")
     void discardedLogRestartsWithANewStorageId() {
         TestProbe<LogNotice> owner = kit.createTestProbe();

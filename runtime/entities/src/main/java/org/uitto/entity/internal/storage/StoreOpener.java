@@ -32,7 +32,10 @@ final class StoreOpener {
         try {
             parent.writer.writeHandover(handover);
         } catch (StoreException e) {
-            parent.report(e); // Its store refuses all further writes, so a retry needs its replica to restart.
+            // A parent that has released the slices is intact. After a failed write, its replica must restart.
+            if (e.kind() != StoreException.Kind.CLOSED) {
+                parent.report(e);
+            }
             throw e;
         }
         store.copy.openCopyOf(parent.copy, folder);

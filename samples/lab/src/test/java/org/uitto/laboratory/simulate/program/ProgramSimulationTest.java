@@ -172,6 +172,13 @@ class ProgramSimulationTest {
         assertTrue(runReleases(237_607_550, 237_607_550).contains("PLANNED: CRASH"));
     }
 
+    @Tag("thorough")
+    @Test
+    void aParentKeepsRunningIfANewGroupAsksForSlicesThatItHasJustReleased() {
+        assertTrue(runReleases(237_607_692, 237_607_692)
+                .containsAll(Set.of("NO_SPLIT: LOST_DISK", "PLANNED: CRASH_OF_ALL")));
+    }
+
     @Tag("long")
     @Test
     void aSearchDeploysEveryKindOfRelease() {

@@ -19,10 +19,12 @@ import org.uitto.entity.Split.Phase;
 import org.uitto.laboratory.simulate.cluster.Draws;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
+import org.uitto.laboratory.simulate.cluster.LogHistories;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.cluster.OperatorCommands;
 import org.uitto.laboratory.simulate.cluster.Sharing;
 import org.uitto.laboratory.simulate.program.Program.Feature;
+import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.OldVersions.Place;
@@ -146,7 +148,11 @@ final class Rollouts {
         }
         if (next.contains(Edit.REMOVE_MIGRATION) && !before.contains(Edit.REMOVE_MIGRATION)) {
             cluster.awaitOperations();
-            forEachReplica(this::awaitMigration);
+            for (String group : commands.groups()) {
+                List<NodeId> members = membersOf(group);
+                members.forEach(node -> awaitMigration(group, node));
+                awaitDeletedCopies(new GroupId(group), members);
+            }
             commands.forgetBackups();
         }
         List<NodeId> machines = new ArrayList<>();
@@ -351,13 +357,21 @@ final class Rollouts {
         int[] refusals = {0};
         cluster.await(
                 "A node with a correct release did not become ready",
-                () -> commands.reasonsNotReady(node).isEmpty()
+                () -> commands.reasonsNotReady(node).stream().allMatch(this::isUnseenMigration)
                         || cluster.invariants().layout().groups(Cart.KEY).stream()
                                 .noneMatch(group -> membersOf(cluster.raftGroupOf(group.name()))
                                         .contains(node))
                         || (mayBeRefused && isRefused() && ++refusals[0] == REFUSED_CHECKS),
                 () -> node + " with " + release + ": " + commands.reasonsNotReady(node));
         return refusals[0] < REFUSED_CHECKS;
+    }
+
+    /** Returns whether {@code reason} is about a group without entities, in which no value could show that a migration has run. */
+    private boolean isUnseenMigration(String reason) {
+        return reason.contains("may have been skipped")
+                && Stream.concat(CommandGenerator.ENTITY_IDS.stream(), Stream.of(ProgramRequests.IDLE_ENTITY))
+                        .map(id -> cluster.groupOf(cluster.invariants().layout().ownerOf(Cart.KEY.sliceOf(id))))
+                        .noneMatch(group -> reason.contains(group + ":"));
     }
 
     private boolean isRefused() {
@@ -414,6 +428,17 @@ final class Rollouts {
                     return isDone;
                 },
                 () -> group + " on " + node + ": " + status.get());
+    }
+
+    /** Gives former members the time to delete their copies, which the status does not cover. */
+    private void awaitDeletedCopies(GroupId group, List<NodeId> members) {
+        LogHistories histories = cluster.histories();
+        cluster.world()
+                .runUntil(
+                        () -> cluster.nodes().stream()
+                                .allMatch(node -> members.contains(node)
+                                        || histories.historyOf(node, group) != histories.current()),
+                        Duration.ofMinutes(2));
     }
 
     private static boolean hasInitializedCart(ReplicaStatus status) {

@@ -179,6 +179,20 @@ class ProgramSimulationTest {
                 .containsAll(Set.of("NO_SPLIT: LOST_DISK", "PLANNED: CRASH_OF_ALL")));
     }
 
+    @Tag("thorough")
+    @Test
+    void theMembersOfAnEmptyGroupAreReadyWhenAllHaveRemovedAMigration() {
+        assertTrue(runReleases(237_607_762, 237_607_762)
+                .containsAll(Set.of("CUT: MEMBERS_OF_NEW_GROUP", "RELEASE: REMOVE_MIGRATION")));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aMigrationIsRemovedAfterFormerMembersHaveDeletedTheirCopies() {
+        assertTrue(runReleases(237_607_763, 237_607_763)
+                .containsAll(Set.of("NO_SPLIT: MEMBERS_OF_FIRST_GROUP", "RELEASE: REMOVE_MIGRATION")));
+    }
+
     @Tag("long")
     @Test
     void aSearchDeploysEveryKindOfRelease() {

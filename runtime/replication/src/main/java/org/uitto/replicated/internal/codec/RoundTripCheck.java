@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.failure.internal.ExceptionCauses;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.KryoSerializer;
@@ -313,8 +313,7 @@ public final class RoundTripCheck {
     }
 
     private static boolean isTooLarge(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .anyMatch(KryoBufferOverflowException.class::isInstance);
+        return ExceptionCauses.first(KryoBufferOverflowException.class, failure).isPresent();
     }
 
     private Object readBack(Object value, boolean isEmbedded) throws CodecException, KryoSerializationException {

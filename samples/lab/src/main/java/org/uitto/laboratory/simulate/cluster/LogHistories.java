@@ -4,11 +4,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
+import org.uitto.failure.internal.ExceptionCauses;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
@@ -135,8 +134,7 @@ public final class LogHistories {
 
             @Override
             public void onHalted(RoleState state, String reason, Throwable cause) {
-                if (Stream.iterate(cause, Objects::nonNull, Throwable::getCause)
-                        .noneMatch(SimulatedFault.class::isInstance)) {
+                if (ExceptionCauses.first(SimulatedFault.class, cause).isEmpty()) {
                     halted(node, group, reason);
                 }
             }

@@ -6,7 +6,7 @@
 
   <groupId>org.uitto</groupId>
   <artifactId>uitto</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
 
   <name>Uitto</name>

@@ -14,7 +14,7 @@
 
   <groupId>org.uitto</groupId>
   <artifactId>uitto-conduit-sample</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <name>Uitto Conduit sample</name>
   <description>The backend of a blogging site, with records, unique keys and views.</description>
 
@@ -38,7 +38,7 @@
       <dependency>
         <groupId>org.uitto</groupId>
         <artifactId>uitto-bom</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -30,8 +30,11 @@ public final class ProtocolVersion {
     /** Uitto 0.7: shared logs and transactions. */
     public static final int SEVENTH = 7;
 
+    /** Uitto 0.8: procedures. */
+    public static final int EIGHTH = 8;
+
     /** The latest version that this node supports. */
-    public static final int PRESENT = SEVENTH;
+    public static final int PRESENT = EIGHTH;
 
     private ProtocolVersion() {}
 }

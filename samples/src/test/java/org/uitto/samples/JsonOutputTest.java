@@ -256,7 +256,7 @@ class JsonOutputTest {
         for (String when : List.of("at first", "again")) {
             JsonNode done = read("upgrade", run("upgrade", "--yes", "--json")).get(0);
             assertEquals("done", result(done), when);
-            assertEquals(7, done.get("agreed_version").asInt(), when);
+            assertEquals(8, done.get("agreed_version").asInt(), when);
         }
     }
 }

@@ -92,7 +92,7 @@ class UpgradeProcessesTest {
             CommandRun refused = run(cluster, "upgrade", "--yes");
             assertEquals(1, refused.exitCode());
             assertEquals(
-                    "Refused, and nothing has changed: Nodes [a] do not support version 7 yet. Update them first.",
+                    "Refused, and nothing has changed: Nodes [a] do not support version 8 yet. Update them first.",
                     refused.err().strip());
             runFrom(cluster, "a", LocalCluster.OWN_CLASS_PATH);
             awaitHealthy(cluster);
@@ -103,8 +103,8 @@ class UpgradeProcessesTest {
 
             assertEquals(0, run(cluster, "upgrade").exitCode());
             CommandRun done = runUntil(cluster, run -> run.exitCode() == 0, "upgrade", "--yes");
-            assertEquals("counter has agreed on version 7.", done.lastLine());
-            assertTrue(run(cluster, "status", "--json").out().contains("\"agreed_version\":7"));
+            assertEquals("counter has agreed on version 8.", done.lastLine());
+            assertTrue(run(cluster, "status", "--json").out().contains("\"agreed_version\":8"));
             assertEquals("10", releasedClient(cluster, "counter", "add", "5"), "clients of 0.1 keep working");
             releasedClient(cluster, "status");
             releasedClient(cluster, "members", "list");

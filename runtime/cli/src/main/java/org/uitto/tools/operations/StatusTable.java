@@ -148,6 +148,7 @@ final class StatusTable {
             case 5 -> "0.5";
             case 6 -> "0.6";
             case 7 -> "0.7";
+            case 8 -> "0.8";
             default -> "?";
         };
     }

@@ -1,5 +1,7 @@
 package org.uitto.entity.internal.storage;
 
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,15 @@ public final class EntityMap<V> {
 
     private final int size;
 
-    private EntityMap(PersistentEntityIdMap<V> empty, @Nullable PersistentEntityIdMap<V>[][] rows, int size) {
+    /** Shared with the versions that follow from this one, unless this one is empty and thus may be a constant. */
+    private final SortedIdCache<V> sortedIds;
+
+    private EntityMap(
+            PersistentEntityIdMap<V> empty,
+            @Nullable PersistentEntityIdMap<V>[][] rows,
+            int size,
+            SortedIdCache<V> sortedIds) {
+        this.sortedIds = sortedIds;
         this.empty = empty;
         this.rows = rows;
         this.size = size;
@@ -33,7 +43,7 @@ public final class EntityMap<V> {
     /** Returns an empty map whose slices start as {@code slice}. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create arrays of generic types.
     public static <V> EntityMap<V> empty(PersistentEntityIdMap<V> slice) {
-        return new EntityMap<V>(slice, new PersistentEntityIdMap[ROWS][], 0);
+        return new EntityMap<V>(slice, new PersistentEntityIdMap[ROWS][], 0, new SortedIdCache<>(slice));
     }
 
     public int size() {
@@ -48,6 +58,11 @@ public final class EntityMap<V> {
 
     public @Nullable V find(int slice, String id) {
         return slice(slice).find(id);
+    }
+
+    /** Returns the ids of a slice in ascending order, from {@code firstId} (inclusive). A pass sorts a slice once. */
+    Iterator<String> idsFrom(int slice, String firstId) {
+        return slice(slice).size() == 0 ? Collections.emptyIterator() : sortedIds.idsFrom(slice, slice(slice), firstId);
     }
 
     /** Returns a copy with an added or updated value. {@code isNew} must be true exactly if the id is absent. */
@@ -68,7 +83,11 @@ public final class EntityMap<V> {
         newRow[slice % ROW_LENGTH] = changed;
         PersistentEntityIdMap<V>[][] newRows = rows.clone();
         newRows[number] = newRow;
-        return new EntityMap<>(empty, newRows, size - slice(slice).size() + changed.size());
+        return new EntityMap<>(
+                empty,
+                newRows,
+                size - slice(slice).size() + changed.size(),
+                size == 0 ? new SortedIdCache<>(empty) : sortedIds);
     }
 
     /** Returns a map with only the slices of {@code range}, which it shares with this one. */

@@ -1,7 +1,7 @@
 package org.uitto.entity.internal.storage;
 
 import java.util.Arrays;
-import java.util.Map;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
@@ -68,8 +68,9 @@ record HeapRecords(
     public EntityPage page(PageQuery query) {
         PageQuery.Builder page = query.new Builder();
         for (int slice = query.firstSlice(); slice < query.endSlice() && !page.hasMore(); slice++) {
-            for (Map.Entry<String, EntityRecord> entity : records.slice(slice).sortedEntries()) {
-                page.add(slice, entity.getKey());
+            for (Iterator<String> ids = records.idsFrom(slice, query.startIn(slice));
+                    ids.hasNext() && !page.hasMore(); ) {
+                page.add(slice, ids.next());
             }
         }
         return page.build();

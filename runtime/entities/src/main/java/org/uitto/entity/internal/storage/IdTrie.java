@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,18 +197,26 @@ public final class IdTrie<V> implements PersistentEntityIdMap<V> {
 
     /** Visits the entries in any order. */
     public void forEach(BiConsumer<String, V> visitor) {
-        visit(root, visitor);
+        visit(root, null, visitor);
     }
 
+    @Override
+    public void forEachUnsharedId(PersistentEntityIdMap<V> other, Consumer<String> visitor) {
+        visit(root, ((IdTrie<V>) other).root, (id, value) -> visitor.accept(id));
+    }
+
+    /** Skips the nodes that are also below {@code other}, which is at the same position in another trie. */
     @SuppressWarnings("unchecked") // Only values of type V are inserted.
-    private void visit(Object @Nullable [] node, BiConsumer<String, V> visitor) {
-        if (node != null && Leaf.is(node)) {
+    private void visit(Object @Nullable [] node, Object @Nullable [] other, BiConsumer<String, V> visitor) {
+        if (node == null || node == other) {
+            return;
+        } else if (Leaf.is(node)) {
             for (int i = 0; i < Leaf.hashes(node).length; i++) {
                 visitor.accept((String) node[Leaf.idAt(i)], (V) node[Leaf.valueAt(i)]);
             }
-        } else if (node != null) {
+        } else {
             for (int number = 0; number < BRANCHES; number++) {
-                visit(child(node, number), visitor);
+                visit(child(node, number), other == null || Leaf.is(other) ? null : child(other, number), visitor);
             }
         }
     }

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -139,10 +140,15 @@ public final class MovePageReader {
     /** A deleted entity may still have an import offset. */
     private void addEntities(int slice, String firstId) {
         NavigableSet<String> ids = new TreeSet<>();
-        table.entitiesIn(slice).forEach(entity -> ids.add(entity.getKey()));
-        table.heap().imports().slice(slice).sortedEntries().forEach(offset -> ids.add(offset.getKey()));
+        for (EntityMap<?> map : List.of(table.heap().records(), table.heap().imports())) {
+            Iterator<String> each = map.idsFrom(slice, firstId);
+            // One more than fits, which becomes the position of the next page.
+            for (int left = MAX_ITEMS + 1; left > 0 && each.hasNext(); left--) {
+                ids.add(each.next());
+            }
+        }
         Output buffer = new Output(256, -1);
-        for (String id : ids.tailSet(firstId, true)) {
+        for (String id : ids) {
             RowKey key = EntityKeys.of(EntityKeys.ENTITY, slice, id);
             if (!takes(STORED, key::toStoreKey)) {
                 return;

@@ -24,6 +24,11 @@ public record PageQuery(int firstSlice, int endSlice, Optional<String> after, in
                 after.map(key::sliceOf).orElse(range.firstSlice()), Math.min(endSlice, range.endSlice()), after, limit);
     }
 
+    /** Returns an id at or before the first one of the page in {@code slice}. */
+    String startIn(int slice) {
+        return slice == firstSlice ? after.orElse("") : "";
+    }
+
     /** Collects a page. */
     final class Builder {
         private final List<String> ids = new ArrayList<>();

@@ -2,6 +2,7 @@ package org.uitto.entity.internal.storage;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,4 +26,12 @@ public interface PersistentEntityIdMap<V> {
 
     /** Returns all entries, sorted by id. */
     List<Map.Entry<String, V>> sortedEntries();
+
+    /**
+     * Visits the ids in the nodes that this map does not share with another version, in any order. These include all
+     * ids that {@code other} lacks, or has with another value. The time is in proportion to the number of differences.
+     *
+     * @param other a map of the same class
+     */
+    void forEachUnsharedId(PersistentEntityIdMap<V> other, Consumer<String> visitor);
 }

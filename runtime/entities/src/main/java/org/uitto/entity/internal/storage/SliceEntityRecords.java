@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.RestingValue;
@@ -166,19 +168,29 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
         }
         List<Map.Entry<String, EntityRecord>> all = new ArrayList<>(size);
         all.addAll(unpacked.sortedEntries());
-        collect(root, all);
+        visit(root, null, (leaf, at) -> all.add(Map.entry(PassivatedEntityPacker.id(leaf, at), recordAt(leaf, at))));
         all.sort(Map.Entry.comparingByKey());
         return all;
     }
 
-    private void collect(@Nullable Object node, List<Map.Entry<String, EntityRecord>> all) {
-        if (node instanceof Object[] branch) {
-            for (Object child : branch) {
-                collect(child, all);
+    @Override
+    public void forEachUnsharedId(PersistentEntityIdMap<EntityRecord> other, Consumer<String> visitor) {
+        SliceEntityRecords theirs = (SliceEntityRecords) other;
+        unpacked.forEachUnsharedId(theirs.unpacked, visitor);
+        visit(root, theirs.root, (leaf, offset) -> visitor.accept(PassivatedEntityPacker.id(leaf, offset)));
+    }
+
+    /** Visits the leaf and offset of each packed entity, except in the nodes that are also below {@code other}. */
+    private static void visit(@Nullable Object node, @Nullable Object other, ObjIntConsumer<byte[]> visitor) {
+        if (node == other) {
+            return;
+        } else if (node instanceof Object[] branch) {
+            for (int number = 0; number < BRANCHES; number++) {
+                visit(branch[number], other instanceof Object[] theirs ? theirs[number] : null, visitor);
             }
         } else if (node instanceof byte[] leaf) {
             for (int offset = 0; offset < leaf.length; offset = PassivatedEntityPacker.next(leaf, offset)) {
-                all.add(Map.entry(PassivatedEntityPacker.id(leaf, offset), recordAt(leaf, offset)));
+                visitor.accept(leaf, offset);
             }
         }
     }

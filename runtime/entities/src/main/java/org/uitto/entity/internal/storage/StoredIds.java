@@ -1,9 +1,10 @@
 package org.uitto.entity.internal.storage;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityPage;
@@ -23,8 +24,7 @@ record StoredIds(List<List<String>> bySlice, boolean isComplete) {
         PageQuery.Builder unchanged = query.new Builder();
         while (query.firstSlice() + bySlice.size() < query.endSlice() && !unchanged.hasMore()) {
             int slice = query.firstSlice() + bySlice.size();
-            RowKey from = EntityKeys.of(
-                    EntityKeys.ENTITY, slice, bySlice.isEmpty() ? query.after().orElse("") : "");
+            RowKey from = EntityKeys.of(EntityKeys.ENTITY, slice, query.startIn(slice));
             List<String> ids = new ArrayList<>();
             view.scan(
                     from.toStoreKey(),
@@ -51,17 +51,23 @@ record StoredIds(List<List<String>> bySlice, boolean isComplete) {
         for (int i = 0; i < bySlice.size() && !page.hasMore(); i++) {
             int slice = query.firstSlice() + i;
             List<String> stored = bySlice.get(i);
+            boolean isPartial = !isComplete && i == bySlice.size() - 1;
             NavigableSet<String> ids = new TreeSet<>(stored);
-            for (Map.Entry<String, StoredEntity> change :
-                    records.changes().slice(slice).sortedEntries()) {
-                if (change.getValue().record == null) {
-                    ids.remove(change.getKey());
+            // Later changes cannot affect the page, once the earlier ones fill it.
+            PageQuery.Builder changed = query.new Builder();
+            for (Iterator<String> each = records.changes().idsFrom(slice, query.startIn(slice));
+                    each.hasNext() && !changed.hasMore(); ) {
+                String id = each.next();
+                if (isPartial && id.compareTo(stored.get(stored.size() - 1)) > 0) {
+                    break;
+                } else if (Objects.requireNonNull(records.changes().find(slice, id)).record == null) {
+                    ids.remove(id);
                 } else {
-                    ids.add(change.getKey());
+                    ids.add(id);
+                    changed.add(slice, id);
                 }
             }
-            boolean isPartial = !isComplete && i == bySlice.size() - 1;
-            (isPartial ? ids.headSet(stored.get(stored.size() - 1), true) : ids).forEach(id -> page.add(slice, id));
+            ids.forEach(id -> page.add(slice, id));
         }
         return isComplete || page.hasMore() ? page.build() : null;
     }

@@ -8,20 +8,26 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.uitto.entity.EntityPage;
 import org.uitto.entity.Purse;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -115,6 +121,95 @@ class PersistentEntityIdMapTest {
             assertNull(slot.find(id));
         }
         assertSame(empty, slot);
+    }
+
+    @ParameterizedTest
+    @MethodSource("slotsAndIds")
+    void listsTheIdsOfEachVersionInOrder(PersistentEntityIdMap<EntityRecord> empty, IntFunction<String> ids)
+            throws KryoSerializationException {
+        SplittableRandom random = new SplittableRandom(11);
+        List<EntityMap<EntityRecord>> versions = new ArrayList<>(List.of(EntityMap.empty(empty)));
+        for (int i = 0; i < 1_500; i++) {
+            EntityMap<EntityRecord> last = versions.get(i);
+            String id = ids.apply(random.nextInt(256));
+            boolean exists = last.find(3, id) != null;
+            versions.add(
+                    exists && random.nextBoolean()
+                            ? last.without(3, id)
+                            : last.with(3, id, randomRecord(random), !exists));
+
+            EntityMap<EntityRecord> listed = versions.get(random.nextBoolean() ? i + 1 : random.nextInt(i + 1));
+            List<String> actual = new ArrayList<>();
+            listed.idsFrom(3, id).forEachRemaining(actual::add);
+
+            assertEquals(
+                    listed.slice(3).sortedEntries().stream()
+                            .map(Map.Entry::getKey)
+                            .filter(each -> each.compareTo(id) >= 0)
+                            .toList(),
+                    actual);
+        }
+    }
+
+    /** Counts the ids that are taken from a slice for sorting. */
+    private record CountingSlice(PersistentEntityIdMap<EntityRecord> map, AtomicInteger visits)
+            implements PersistentEntityIdMap<EntityRecord> {
+        @Override
+        public int size() {
+            return map.size();
+        }
+
+        @Override
+        public @Nullable EntityRecord find(String id) {
+            return map.find(id);
+        }
+
+        @Override
+        public CountingSlice with(String id, EntityRecord value, boolean isNew) {
+            return new CountingSlice(map.with(id, value, isNew), visits);
+        }
+
+        @Override
+        public CountingSlice without(String id) {
+            return new CountingSlice(map.without(id), visits);
+        }
+
+        @Override
+        public List<Map.Entry<String, EntityRecord>> sortedEntries() {
+            visits.addAndGet(size());
+            return map.sortedEntries();
+        }
+
+        @Override
+        public void forEachUnsharedId(PersistentEntityIdMap<EntityRecord> other, Consumer<String> visitor) {
+            map.forEachUnsharedId(((CountingSlice) other).map, visitor.andThen(id -> visits.incrementAndGet()));
+        }
+    }
+
+    @Test
+    void aPassSortsASliceOnceAlthoughItChangesBetweenThePages() throws KryoSerializationException {
+        AtomicInteger visits = new AtomicInteger();
+        EntityRecord record = new EntityRecord(CODEC.rest("small"));
+        HeapRecords records = new HeapRecords(
+                EntityMap.empty(new CountingSlice(SliceEntityRecords.EMPTY, visits)),
+                HeapRecords.EMPTY.imports(),
+                TimerIndex.EMPTY,
+                HeapRecords.EMPTY.failures());
+        for (int i = 0; i < 20_000; i++) {
+            records = records.with(0, "id-" + i, null, record);
+        }
+
+        int listed = 0;
+        Optional<String> after = Optional.empty();
+        do {
+            EntityPage page = records.page(new PageQuery(0, 1, after, 200));
+            listed += page.entityIds().size();
+            after = page.next();
+            records = records.with(0, "earlier-" + listed, null, record);
+        } while (after.isPresent());
+
+        assertEquals(20_000, listed);
+        assertTrue(visits.get() < 30_000, visits + " ids were sorted");
     }
 
     @Test

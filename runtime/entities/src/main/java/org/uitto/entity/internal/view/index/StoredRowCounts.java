@@ -170,7 +170,8 @@ final class StoredRowCounts {
                 continue;
             }
             Set<String> ids = new HashSet<>();
-            List.of(before, after).forEach(each -> each.sortedEntries().forEach(entity -> ids.add(entity.getKey())));
+            before.forEachUnsharedId(after, ids::add);
+            after.forEachUnsharedId(before, ids::add);
             List<byte[]> removed = new ArrayList<>();
             List<byte[]> added = new ArrayList<>();
             for (String id : ids) {

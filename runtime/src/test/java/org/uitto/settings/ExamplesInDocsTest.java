@@ -23,8 +23,11 @@ class ExamplesInDocsTest {
     private static final Config ENVIRONMENT = ConfigFactory.parseString("NODE = a, POD_NAME = wallet-0, PORT = 7351");
 
     static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
-            return Stream.concat(Stream.of(Path.of("../README.md")), files)
+        try (Stream<Path> files = Files.walk(Path.of("../docs"));
+                Stream<Path> redis = Files.list(Path.of("../samples/redis"));
+                Stream<Path> etcd = Files.list(Path.of("../samples/etcd"))) {
+            return Stream.of(Stream.of(Path.of("../README.md")), files, redis, etcd)
+                    .flatMap(pages -> pages)
                     .filter(file ->
                             file.toString().endsWith(".md") && !examples(file).isEmpty())
                     .sorted()

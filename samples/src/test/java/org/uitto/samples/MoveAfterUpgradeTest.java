@@ -34,7 +34,10 @@ import org.uitto.log.NodeId;
 import org.uitto.samples.accounts.Account;
 import org.uitto.tools.commandline.ActorSystems;
 
-/** Follows "Moving existing types into a shared log" in docs/operate/upgrade.md, with the data of the real release 0.6, under load and through a kill. */
+/**
+ * Follows "Moving existing types into a shared log" in docs/reference/earlier-versions.md, with the data of the real
+ * release 0.6, under load and through a kill.
+ */
 @Tag("long")
 @Timeout(900)
 class MoveAfterUpgradeTest {

@@ -112,7 +112,7 @@ class ArtifactsByMavenTest {
                 "uitto-redis",
                 dependenciesOf("redis").get(0) + dependenciesOf("redis").get(1),
                 "import org.uitto.samples.redis.EmbeddedRedis; import redis.clients.jedis.RedisClient;",
-                Block.with("docs/services/redis.md", "EmbeddedRedis.start").text() + startOwnNode);
+                Block.with("samples/redis/manual.md", "EmbeddedRedis.start").text() + startOwnNode);
 
         assertTrue(with - without <= REDIS_LIMIT_BYTES, "uitto-redis adds " + (with - without) + " bytes");
     }
@@ -188,7 +188,7 @@ class ArtifactsByMavenTest {
                 dependencies,
                 "import org.uitto.samples.etcd.EmbeddedEtcd; import io.etcd.jetcd.*;",
                 "ByteSequence KEY = ByteSequence.from(\"colour\", UTF_8);"
-                        + Block.with("docs/services/etcd.md", "EmbeddedEtcd.start")
+                        + Block.with("samples/etcd/manual.md", "EmbeddedEtcd.start")
                                 .text() + then);
     }
 
@@ -214,7 +214,7 @@ class ArtifactsByMavenTest {
     /** Returns the server's and the client's dependency, from the page of {@code service}. */
     private static List<String> dependenciesOf(String service) {
         List<String> dependencies = Pattern.compile("<dependency>.*?</dependency>", Pattern.DOTALL)
-                .matcher(Block.with("docs/services/" + service + ".md", "<dependency>")
+                .matcher(Block.with("samples/" + service + "/manual.md", "<dependency>")
                         .text())
                 .results()
                 .map(MatchResult::group)

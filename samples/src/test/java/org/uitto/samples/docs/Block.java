@@ -36,10 +36,14 @@ public record Block(String page, int line, String language, String text, String 
         return all;
     }
 
+    /** The pages of the top folder and of the manual, which includes those of the Redis and etcd servers. */
     static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(TOP);
-                Stream<Path> docs = Files.walk(TOP.resolve("docs"))) {
-            return Stream.concat(top, docs)
+                Stream<Path> docs = Files.walk(TOP.resolve("docs"));
+                Stream<Path> redis = Files.list(TOP.resolve("samples/redis"));
+                Stream<Path> etcd = Files.list(TOP.resolve("samples/etcd"))) {
+            Stream<Path> servers = Stream.concat(redis, etcd).filter(file -> !file.endsWith("README.md"));
+            return Stream.concat(Stream.concat(top, docs), servers)
                     .filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList();

@@ -16,7 +16,10 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.samples.ReleasedJar;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** Follows "Data written by Uitto 0.1" in docs/operate/upgrade.md, and then reorders the fields of the stored class. */
+/**
+ * Follows "Data written by Uitto 0.1" in docs/reference/earlier-versions.md, and then reorders the fields of the stored
+ * class.
+ */
 @Tag("long")
 @Timeout(600)
 class FirstReleaseRewriteTest {

@@ -27,7 +27,7 @@ class PageLinksTest {
     private static final Pattern CODE_SPAN = Pattern.compile("(`+)(?:[^\\n]|\\n(?!\\n))+?\\1");
     private static final Pattern LINK = Pattern.compile("]\\((?!\\w+:)([^)#\\s]*)#?([^)\\s]*)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
-    private static final Pattern PAGE = Pattern.compile("\\bdocs/[\\w/-]+\\.md");
+    private static final Pattern PAGE = Pattern.compile("\\b(?:docs|samples)/[\\w/-]+\\.md");
 
     @Test
     void noPageHasABrokenLink() throws IOException {
@@ -61,6 +61,9 @@ class PageLinksTest {
         // The mechanisms have an index of their own.
         unlisted.removeIf(page -> !page.startsWith(docs) || page.startsWith(docs.resolve("internals/mechanisms")));
         unlisted.remove(index);
+        // Messages of earlier Uitto versions cite these, which only link to the pages that have replaced them.
+        unlisted.remove(docs.resolve("services/redis.md"));
+        unlisted.remove(docs.resolve("services/etcd-authentication.md"));
         linksIn(textOf(index)).forEach(link -> unlisted.remove(docs.resolve(link.group(1))));
 
         assertEquals(List.of(), unlisted, "Add these pages to docs/README.md");
@@ -117,6 +120,7 @@ class PageLinksTest {
                 "samples/src/test",
                 "samples/lab",
                 "samples/redis",
+                "samples/etcd",
                 "runtime/server",
                 "samples/examples")) {
             try (Stream<Path> files = Files.list(TOP.resolve(folder))) {

@@ -324,7 +324,7 @@ public record UittoSettings(
                         path,
                         "\"" + text
                                 + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 1 to "
-                                + ProtocolVersion.PRESENT + "; see docs/operate/upgrade.md."));
+                                + ProtocolVersion.PRESENT + "; see docs/reference/earlier-versions.md."));
     }
 
     /** Returns the duration at {@code path}, or zero if it is {@code off}. */

@@ -55,7 +55,7 @@ class UittoSettingsTest {
             assertRefused(
                     path + " = " + wrong,
                     path + " ($FILE: 5): \"" + wrong
-                            + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 1 to 8; see docs/operate/upgrade.md.");
+                            + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 1 to 8; see docs/reference/earlier-versions.md.");
         }
     }
 

@@ -133,7 +133,7 @@ final class EtcdServer {
                 : Stream.concat(Stream.of(host), more.stream().map(Contact::host))
                         .flatMap(each -> service.exposureWarning(each).stream())
                         .distinct()
-                        .map(warning -> warning + " Or enable users, see docs/services/etcd-authentication.md.")
+                        .map(warning -> warning + " Or enable users, see samples/etcd/authentication.md.")
                         .toList();
     }
 

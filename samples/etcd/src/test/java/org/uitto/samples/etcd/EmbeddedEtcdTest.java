@@ -33,7 +33,7 @@ import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** The etcd service embedded in a test's process. docs/services/etcd.md quotes the first test. */
+/** The etcd service embedded in a test's process. samples/etcd/manual.md quotes the first test. */
 @Timeout(120)
 class EmbeddedEtcdTest {
     private static final ByteSequence KEY = ByteSequence.from("colour", UTF_8);

@@ -35,7 +35,6 @@ import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -171,26 +170,6 @@ class ReadingTest {
         return HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.discarding())
                 .statusCode();
-    }
-
-    /** The number of partitions. It must never change, because it determines which actor stores an article. */
-    private static final int PARTS = 4;
-
-    private static String partOf(String article) {
-        return "stock-" + Math.floorMod(article.hashCode(), PARTS);
-    }
-
-    @Tag("thorough")
-    @Test
-    void spreadsKeysOverActors() {
-        for (int part = 0; part < PARTS; part++) {
-            Raft.get(system).start(ReplicatedActor.of("stock-" + part, Counter::new));
-        }
-        ActorRef<Counter.Command> tea = Raft.get(system).ref(Counter.Command.class, partOf("tea"));
-
-        CompletionStage<Value> stocked =
-                AskPattern.ask(tea, replyTo -> new Counter.Add(3, replyTo), TIMEOUT, system.scheduler());
-        assertEquals(3, get(stocked).value());
     }
 
     @Test

@@ -33,7 +33,7 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** The Redis service embedded in a test's process. docs/services/redis.md quotes the first test. */
+/** The Redis service embedded in a test's process. samples/redis/manual.md quotes the first test. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
@@ -68,7 +68,7 @@ class EmbeddedRedisTest {
     }
 
     @Test
-    @SuppressWarnings("HidingField") // Matches the code in docs/services/redis.md.
+    @SuppressWarnings("HidingField") // Matches the code in samples/redis/manual.md.
     void keepsItsDataAcrossARestart(@TempDir Path folder) {
         try (EmbeddedRedis redis = EmbeddedRedis.start(folder);
                 RedisClient client = RedisClient.create(redis.uri())) {

@@ -143,7 +143,7 @@ public final class RemovedFields {
     private static void warnOfDowngrade(Omission field) {
         LoggerFactory.getLogger(RemovedFields.class)
                 .warn(
-                        "The snapshots of this node no longer have {}. {} See docs/operate/upgrade.md.",
+                        "The snapshots of this node no longer have {}. {} See docs/reference/earlier-versions.md.",
                         field.text(),
                         isOfKryo(field)
                                 ? "To restore that field, roll back the application before you downgrade Uitto."

@@ -120,7 +120,7 @@ public final class RedisNode extends AbstractBehavior<Object> {
                     + counted.groups + (counted.groups == 1 ? " group" : " groups")
                     + ", the number that the store was created with." + " Nothing is lost: set it to " + counted.groups
                     + " on every node. To change the number, start a new cluster"
-                    + " and copy the keys to it, see docs/services/redis.md."));
+                    + " and copy the keys to it, see samples/redis/manual.md."));
         }
         server.execute(server.store()::open);
         serving.complete(counted);

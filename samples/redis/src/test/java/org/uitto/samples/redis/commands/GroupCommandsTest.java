@@ -39,7 +39,7 @@ class GroupCommandsTest {
         redis.checkSnapshot();
     }
 
-    /** The example in docs/services/redis.md. */
+    /** The example in samples/redis/manual.md. */
     @Test
     void worksAsAJobQueue() {
         redis.lines("XGROUP CREATE jobs workers 0 MKSTREAM");

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -90,7 +89,7 @@ final class RecordUpdate<T> {
     private CompletionStage<Optional<T>> attempt(Current<T> current, Optional<T> received, int step) {
         T value;
         try {
-            value = apply(current.value().orElseThrow());
+            value = change.apply(current.value().orElseThrow());
         } catch (Exception | AssertionError refusal) { // Scala and Kotlin functions also throw checked exceptions.
             return refuseUnlessStored(refusal, current, step);
         }
@@ -124,11 +123,6 @@ final class RecordUpdate<T> {
                         : onReply(reply, 0));
     }
 
-    private T apply(T value) {
-        return Objects.requireNonNull(
-                change.apply(value), "The function of an update returned null. Use delete to remove a record");
-    }
-
     /**
      * Looks up the key of the next write, which an earlier call may have stored meanwhile. After step 0, only a fingerprint identifies that write,
      * and a group before protocol version 7 answers with the current value if there is none.
@@ -150,7 +144,7 @@ final class RecordUpdate<T> {
     private void requireRepeatOf(Committed<T> first) {
         T value;
         try {
-            value = apply(first.before());
+            value = change.apply(first.before());
         } catch (Exception | AssertionError refusal) {
             return;
         }
@@ -186,7 +180,7 @@ final class RecordUpdate<T> {
             if (now.version().equals(current.version())) {
                 throw new ReplicationException.Rejected(
                         "An update of a record of " + call.typeKey.name() + " could lose the values of " + unknown
-                                + ", which this process reads differently than the leader. If the function modifies its argument, return a changed copy instead. Otherwise deploy the same release on both."
+                                + ", which this process reads differently than the leader. Deploy the same release on both."
                                 + " To remove a field without this error, first deploy a release that keeps it, and lists it in @Removed.");
             }
         });

@@ -29,13 +29,14 @@ import org.uitto.entity.records.RecordCommand.Create;
 import org.uitto.entity.records.RecordCommand.Delete;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.idempotency.ResultCodec;
 
 /**
  * Creates, reads, updates and deletes the records of a {@link RecordBehavior}, on any node or client. Each call is linearizable for each record.
  * Thread-safe. Share one instance and its copies: they queue the updates of a record, which would otherwise conflict.
  *
  * <p>A call fails with a {@link ReplicationException}, which is {@link ReplicationException.UnknownOutcome} after its timeout. An id has 1 to 1,000
- * characters; any other causes an {@link InvalidArgumentException}. Do not modify a record while a call that has received it is pending.
+ * characters; any other causes an {@link InvalidArgumentException}. A write stores the value at its call: mutable records are copied.
  *
  * @param <T> the record class
  */
@@ -49,6 +50,7 @@ public final class Records<T> {
     private final ActorSystem<?> system;
     final EntityTypeKey<RecordCommand<T>> typeKey;
     final Options options;
+    private final ResultCodec codec;
 
     /** The last of the pending updates of each record. */
     private final Map<String, CompletableFuture<Done>> lastUpdates;
@@ -57,10 +59,12 @@ public final class Records<T> {
             ActorSystem<?> system,
             EntityTypeKey<RecordCommand<T>> typeKey,
             Options options,
+            ResultCodec codec,
             Map<String, CompletableFuture<Done>> lastUpdates) {
         this.system = system;
         this.typeKey = typeKey;
         this.options = options;
+        this.codec = codec;
         this.lastUpdates = lastUpdates;
     }
 
@@ -75,6 +79,7 @@ public final class Records<T> {
                 system,
                 typeKey,
                 new Options(timeout, callbacks, Optional.empty(), Optional.empty()),
+                new ResultCodec(system),
                 new ConcurrentHashMap<>());
     }
 
@@ -113,14 +118,14 @@ public final class Records<T> {
     }
 
     private Records<T> with(Options changed) {
-        return new Records<>(system, typeKey, changed, lastUpdates);
+        return new Records<>(system, typeKey, changed, codec, lastUpdates);
     }
 
     /** Stores a new record. Returns false, and changes nothing, if the id already has one. */
     public CompletionStage<Boolean> create(String id, T value) {
-        Objects.requireNonNull(value, "The record to create is null");
+        T own = codec.copy(Objects.requireNonNull(value, "The record to create is null"));
         requireNoTransaction();
-        return run(call -> call.ask(refFor(id), "create", 0, replyTo -> new Create<>(value, replyTo)));
+        return run(call -> call.ask(refFor(id), "create", 0, replyTo -> new Create<>(own, replyTo)));
     }
 
     /** Reads a record. */
@@ -171,12 +176,15 @@ public final class Records<T> {
     /**
      * Replaces a record atomically with the result of a function, and returns that; empty if the id has no record.
      *
-     * @param change runs in this process, and again whenever the record has changed meanwhile. So it must have no side effects, and must neither
-     *     modify its argument nor block. If it throws, the call fails with that exception and has no effect
+     * @param change runs in this process, and again whenever the record has changed meanwhile. So it must have no side effects, and must not
+     *     block. If it throws, the call fails with that exception and has no effect
      */
     public CompletionStage<Optional<T>> update(String id, UnaryOperator<T> change) {
         requireNoTransaction();
-        return write(id, change, Optional.empty(), stored -> stored);
+        UnaryOperator<T> onCopies = stored -> codec.copy(Objects.requireNonNull(
+                change.apply(codec.copy(stored)),
+                "The function of an update returned null. Use delete to remove a record"));
+        return write(id, onCopies, Optional.empty(), stored -> stored);
     }
 
     /**
@@ -184,9 +192,9 @@ public final class Records<T> {
      * stored one. Like an update, it takes two round trips, and is rejected if it would lose a field that this process lacks.
      */
     public CompletionStage<Done> put(String id, T value) {
-        Objects.requireNonNull(value, "The record to put is null");
+        T own = codec.copy(Objects.requireNonNull(value, "The record to put is null"));
         requireNoTransaction();
-        return write(id, stored -> value, Optional.of(value), stored -> Done.done());
+        return write(id, stored -> own, Optional.of(own), stored -> Done.done());
     }
 
     private <R> CompletionStage<R> write(

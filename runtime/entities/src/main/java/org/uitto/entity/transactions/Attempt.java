@@ -37,7 +37,7 @@ final class Attempt implements Transaction {
     }
 
     /**
-     * A record as this attempt knows it.
+     * A record as this attempt knows it. The function has no reference to a mutable part of either value.
      *
      * @param before its value before the transaction
      * @param version that of {@code before}
@@ -131,18 +131,21 @@ final class Attempt implements Transaction {
         if (known == null) {
             known = known(reads.ofRecords(type, () -> reads.read(type, getOf(entityId))));
             records.put(id, known);
+        } else {
+            reads.onRepeatedRead();
         }
         return known;
     }
 
+    /** Returns a value that the function may keep and change. */
     @SuppressWarnings("unchecked") // The type stores this class.
-    private <T> Optional<T> valueOf(EntityTypeKey<?> type, String id) {
-        return (Optional<T>) load(type, id).value;
+    private <T> Optional<T> copyOf(Known known) {
+        return (Optional<T>) known.value.map(client.results::copy);
     }
 
     @Override
     public <T> Optional<T> get(EntityTypeKey<RecordCommand<T>> type, String id) {
-        return valueOf(type, id);
+        return copyOf(load(type, id));
     }
 
     @Override
@@ -151,7 +154,7 @@ final class Attempt implements Transaction {
         Predicate<T> hasKey = value -> unique.keyOf(value).equals(Optional.of(key));
         requireUnaffected("find", unique.typeKey(), (id, value) -> hasKey.test((T) value));
         return reads.lookup(unique, key)
-                .<T>flatMap(id -> valueOf(unique.typeKey(), id))
+                .<T>flatMap(id -> copyOf(load(unique.typeKey(), id)))
                 .filter(hasKey);
     }
 
@@ -220,14 +223,18 @@ final class Attempt implements Transaction {
             records.put(new Id(type, unknown.get(i)), known(replies.get(i)));
         }
         Map<String, T> found = new LinkedHashMap<>();
-        ids.forEach(id -> this.<T>valueOf(type, id).ifPresent(value -> found.put(id, value)));
+        for (String id : ids) {
+            this.<T>copyOf(Objects.requireNonNull(records.get(new Id(type, id))))
+                    .ifPresent(value -> found.put(id, value));
+        }
         return Collections.unmodifiableMap(found);
     }
 
     @Override
     public <T> Pending<Done> create(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
-        Pending<Done> done = writes.create(type, id, value);
-        onWritten(type, id, Optional.of(value));
+        T own = client.results.copy(Objects.requireNonNull(value, "The record to create is null"));
+        Pending<Done> done = writes.add(type, id, new RecordCommand.Create<>(own, client.noReplyTo()), true);
+        onWritten(type, id, Optional.of(own));
         return done;
     }
 
@@ -243,39 +250,51 @@ final class Attempt implements Transaction {
         return get(type, id).map(stored -> {
             T value = Objects.requireNonNull(
                     change.apply(stored), "The function of an update returned null. Use delete to remove a record");
-            Known known = load(type, id);
-            Optional<T> received = known.isWritten || completeVersions.contains(known.version)
-                    ? Optional.empty()
-                    : Optional.of(stored);
-            writes.add(
-                    type,
-                    id,
-                    new RecordCommand.Replace<>(
-                            RecordCommand.Replace.ANY_VERSION,
-                            received,
-                            client.results.copy(value),
-                            client.noReplyTo()),
-                    true);
-            onWritten(type, id, Optional.of(value));
+            replace(type, id, value);
             return value;
         });
+    }
+
+    @SuppressWarnings("unchecked") // The type stores this class.
+    private <T> void replace(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
+        Known known = Objects.requireNonNull(records.get(new Id(type, id)));
+        Optional<T> received = known.isWritten || completeVersions.contains(known.version)
+                ? Optional.empty()
+                : (Optional<T>) known.before;
+        T own = client.results.copy(value);
+        writes.add(
+                type,
+                id,
+                new RecordCommand.Replace<>(RecordCommand.Replace.ANY_VERSION, received, own, client.noReplyTo()),
+                true);
+        onWritten(type, id, Optional.of(own));
     }
 
     @Override
     public <T> void put(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
         Objects.requireNonNull(value, "The record to put is null");
-        if (update(type, id, stored -> value).isEmpty()) {
+        if (load(type, id).value.isPresent()) {
+            replace(type, id, value);
+        } else {
             create(type, id, value);
         }
     }
 
     @Override
     public <T> boolean delete(EntityTypeKey<RecordCommand<T>> type, String id) {
-        boolean exists = get(type, id).isPresent();
+        boolean exists = load(type, id).value.isPresent();
         if (exists) {
             writes.add(type, id, new RecordCommand.Delete<>(client.noReplyTo()), true);
             onWritten(type, id, Optional.empty());
         }
         return exists;
+    }
+
+    /** Returns the versions of the records of one class that this attempt has read. */
+    List<String> versionsOf(Class<?> recordClass) {
+        return records.values().stream()
+                .filter(known -> known.before.map(Object::getClass).equals(Optional.of(recordClass)))
+                .map(Known::version)
+                .toList();
     }
 }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityPage;
@@ -27,6 +28,7 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.text.internal.Durations;
 
 /** Runs the reads of one attempt, and keeps the steps that check them at its commit. Not thread-safe. */
 final class ReadSteps {
@@ -37,16 +39,59 @@ final class ReadSteps {
     /** The leader holds the replies of parallel reads in memory. */
     private static final int MAX_PARALLEL_READS = 50;
 
+    /** The number of reads from an attempt's cache at which {@link #onRepeatedRead} starts to check. */
+    private static final int MANY_REPEATED_READS = 128;
+
     final List<TransactionStep> steps = new ArrayList<>(4);
     final List<byte[]> hashes = new ArrayList<>(4);
     private final TransactionClient client;
     private final Duration timeout;
     private final WriteSteps writes;
+    private final long startNanos;
+    private long repeatedReadCount;
+    private int checkedStepCount;
+
+    /** The conflict that has ended the function early; null if none has. */
+    @Nullable
+    TransactionOutcome conflict;
 
     ReadSteps(TransactionClient client, Duration timeout, WriteSteps writes) {
         this.writes = writes;
         this.client = client;
         this.timeout = timeout;
+        this.startNanos = client.node.nanoTime();
+    }
+
+    /**
+     * Ends a function that keeps reading the same records. Values from different moments can form a cycle that no state
+     * had, and no limit counts such reads. The reads are checked whenever the count has doubled.
+     */
+    void onRepeatedRead() {
+        if (++repeatedReadCount < MANY_REPEATED_READS) {
+            return;
+        } else if (conflict == null && Long.bitCount(repeatedReadCount) == 1 && checkedStepCount < steps.size()) {
+            checkedStepCount = steps.size();
+            TransactionOutcome outcome = await(check(TransactionKey.NONE));
+            conflict = outcome.kind() == TransactionOutcome.Kind.CONFLICT ? outcome : null;
+        }
+        if (conflict != null) {
+            throw writes.abort(new ReplicationException.Conflict(
+                    "This attempt of the transaction has ended, because " + subjectOf(conflict) + " has changed."));
+        } else if (client.node.nanoTime() - startNanos > timeout.toNanos()) {
+            throw writes.abort(new IllegalStateException(
+                    "The transaction had no effect, because its function was still reading after its timeout of "
+                            + Durations.format(timeout) + ", and had repeated " + repeatedReadCount
+                            + " reads. Check it for an endless loop, or raise the limit with withTimeout."));
+        }
+    }
+
+    /** Asks the leader whether all reads still hold, and whether {@code key} has an outcome. */
+    CompletionStage<TransactionOutcome> check(TransactionKey key) {
+        return client.sender.send(
+                List.copyOf(steps),
+                Transact.Mode.CHECK,
+                key.reading(Transact.Mode.CHECK, List.copyOf(hashes)),
+                timeout);
     }
 
     /** Returns whether the attempt has seen a single moment, so that there is nothing to check unless it writes. */

@@ -19,6 +19,9 @@ import org.uitto.entity.records.RecordCommand;
  * One attempt of {@link Transactions#run}. Each read waits for the leader, and is checked again at the commit. Valid only inside the function; not thread-safe.
  *
  * <p>{@link #get} sees the attempt's own writes to records. Any other read throws an {@link IllegalStateException} after a write that could change its result.
+ *
+ * <p>Mutable records are copied in both directions. A write stores the value at its call, and a change of a record that
+ * was read has no effect until it is written.
  */
 @DoNotInherit
 public interface Transaction extends Writes {
@@ -55,7 +58,7 @@ public interface Transaction extends Writes {
      */
     <T> Map<String, T> all(EntityTypeKey<RecordCommand<T>> type);
 
-    /** Replaces a record with the result of a function, which must not modify its argument, and returns that; empty if the id has no record. */
+    /** Replaces a record with the result of a function, and returns that; empty if the id has no record. */
     <T> Optional<T> update(EntityTypeKey<RecordCommand<T>> type, String id, UnaryOperator<T> change);
 
     /** Stores a record, whether or not the id has one. */

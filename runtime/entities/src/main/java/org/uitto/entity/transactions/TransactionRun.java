@@ -92,7 +92,9 @@ final class TransactionRun<R> {
 
     /** Returns the conflict or the stored outcome because of which a failure of the function does not count; null if it does. */
     private @Nullable TransactionOutcome excuseFor(Throwable failure, Attempt attempt) {
-        if (failure instanceof ReplicationException && !(failure instanceof ReplicationException.Rejected)) {
+        if (attempt.reads.conflict != null) {
+            return attempt.reads.conflict;
+        } else if (failure instanceof ReplicationException && !(failure instanceof ReplicationException.Rejected)) {
             return null; // The log is unavailable.
         } else if (attempt.reads.steps.isEmpty()) {
             return lookUp(true);
@@ -103,13 +105,7 @@ final class TransactionRun<R> {
     }
 
     private TransactionOutcome check(Attempt attempt) {
-        return client.awaitRead(
-                client.sender.send(
-                        attempt.reads.steps,
-                        Transact.Mode.CHECK,
-                        key.reading(Transact.Mode.CHECK, attempt.reads.hashes),
-                        timeout),
-                timeout);
+        return client.awaitRead(attempt.reads.check(key), timeout);
     }
 
     private TransactionOutcome commit(Attempt attempt, @Nullable R result) {
@@ -132,14 +128,19 @@ final class TransactionRun<R> {
                 || !(outcome.values().get(0) instanceof RecordCommand.CopyDiffers<?> differs)) {
             return false;
         } else if (!differs.unknownFields().isEmpty()) {
-            throw new ReplicationException.Rejected("The transaction had no effect, because its update of "
-                            + attempt.writes.steps.get(outcome.header().step()).target()
-                            + " could lose the values of " + differs.unknownFields()
-                            + ", which this process reads differently than the leader. If the function modifies a record, store a changed copy instead."
-                            + " Otherwise deploy the same release on both.")
+            throw new ReplicationException.Rejected(
+                            "The transaction had no effect, because its update of "
+                                    + attempt.writes
+                                            .steps
+                                            .get(outcome.header().step())
+                                            .target()
+                                    + " could lose the values of " + differs.unknownFields()
+                                    + ", which this process reads differently than the leader. Deploy the same release on both.")
                     .withCaller();
         }
-        return completeVersions.add(differs.current().version());
+        // The leader has just found all reads unchanged, so its fields are those of each record of this class.
+        return completeVersions.addAll(
+                attempt.versionsOf(differs.current().value().orElseThrow().getClass()));
     }
 
     /** Holds one turn at a time, so that no two calls wait for each other. */

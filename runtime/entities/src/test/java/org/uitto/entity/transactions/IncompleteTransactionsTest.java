@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.transactions.TransactionCluster.TIMEOUT;
 import static org.uitto.entity.transactions.TransactionCluster.balanceOf;
 import static org.uitto.entity.transactions.TransactionCluster.failureOf;
+import static org.uitto.entity.transactions.TransactionCluster.joined;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.uitto.entity.ClusterSharding;
@@ -30,6 +33,7 @@ import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.transactions.Account.Credit;
 import org.uitto.entity.transactions.Account.Deposit;
+import org.uitto.entity.transactions.Clinic.Pet;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.ReplicationException;
 
@@ -153,6 +157,46 @@ class IncompleteTransactionsTest {
         for (String id : List.of("a", "b", "c")) {
             assertEquals(List.of(id), records.get(id).orElseThrow().tags());
         }
+    }
+
+    /** Follows the owners of pets, which are pets here, and runs {@code afterFirst} after the first read. */
+    private static int depthOf(Transaction tx, String start, Runnable afterFirst) {
+        int depth = 0;
+        for (String id = start; !id.isEmpty(); depth++) {
+            id = tx.get(Pet.KEY, id).orElseThrow().ownerId();
+            if (depth == 0) {
+                afterFirst.run();
+            }
+        }
+        return depth;
+    }
+
+    private int nest(String parent, String child) {
+        return cluster.transactions.run(tx -> {
+            tx.put(Pet.KEY, parent, new Pet("", parent));
+            tx.put(Pet.KEY, child, new Pet(parent, child));
+            return 0;
+        });
+    }
+
+    @Test
+    void aCycleOfValuesFromTwoMomentsEndsTheAttempt() {
+        nest("upper", "lower");
+        Runnable swap = () -> joined(CompletableFuture.supplyAsync(() -> nest("lower", "upper")));
+
+        assertEquals(1, cluster.transactions.<Integer>run(tx -> depthOf(tx, "lower", swap)));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aStoredCycleEndsAtTheTimeout() {
+        nest("self", "self");
+
+        Throwable failure = assertThrows(
+                IllegalStateException.class,
+                () -> cluster.transactions.withTimeout(Duration.ofSeconds(3)).run(tx -> depthOf(tx, "self", () -> {})));
+
+        assertTrue(failure.toString().contains("endless loop"), failure.toString());
     }
 
     @Test

@@ -4,12 +4,17 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.SizeLimit;
+import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.copy.DeepCopy;
 
-/** Copies the records of a transaction, and serializes its result like a reply, in the caller's process. The leader stores the result without its classes. Thread-safe. */
+/**
+ * Copies records, and serializes the result of a transaction like a reply, in the caller's process. The leader stores
+ * the result without its classes. Thread-safe.
+ */
 public final class ResultCodec {
     private static final SizeLimit LIMIT = new SizeLimit(Integer.MAX_VALUE, "uitto.kryo.limits.max-message-bytes");
 
@@ -25,9 +30,16 @@ public final class ResultCodec {
         return codec;
     }
 
-    /** Returns a deep copy, or else {@code value}, which the leader then rejects with the reason. */
+    /** Returns a value that no later change of {@code value} affects. An immutable one is not copied. */
+    @SuppressWarnings("unchecked") // A copy has the same class.
+    public <T> T copy(T value) {
+        DeepCopy copy = DeepCopy.detached(value, DeclaredType.UNKNOWN, any -> true);
+        return copy.isComplete() ? (T) copy.value() : serializedCopy(value);
+    }
+
+    /** Returns {@code value} if it cannot be serialized. The leader then rejects it with the reason. */
     @SuppressWarnings("unchecked") // It is read as its own class.
-    public synchronized <T> T copy(T value) {
+    private synchronized <T> T serializedCopy(T value) {
         try {
             return (T) codec().readReply(ByteString.fromArrayUnsafe(codec().writeReply(value, LIMIT)));
         } catch (CodecException | RoundTripCheck.RoundTripException e) {

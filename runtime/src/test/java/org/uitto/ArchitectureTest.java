@@ -12,14 +12,19 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -70,6 +75,8 @@ import org.uitto.replicated.internal.release.ReleaseId;
 import org.uitto.replicated.internal.session.CommandTimestampReader;
 import org.uitto.replicated.internal.shared.SharedAddressing;
 import org.uitto.replicated.internal.shared.SharedLog;
+import org.uitto.replicated.internal.shared.SharedState;
+import org.uitto.replicated.internal.shared.SharedStateMachine;
 import org.uitto.replicated.internal.state.SnapshotCodec;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
@@ -396,6 +403,23 @@ class ArchitectureTest {
             .haveNameNotMatching(".*\\.(DefaultImplementationLoader|RandomSeeder)(\\$.*)?")
             .should()
             .callMethodWhere(target(nameMatching("(try)?[sS]etAccessible|privateLookupIn")));
+
+    /** The replica reaches the parts of a shared log through the interface {@code Parts}. Its context only creates them. */
+    @ArchTest
+    static final ArchRule THE_REPLICA_HAS_ONE_INTERFACE_FOR_PARTS = classes()
+            .that()
+            .resideOutsideOfPackage("..replicated.internal.shared")
+            .should(new ArchCondition<>("use a shared log's state machine and state only to create them") {
+                @Override
+                public void check(JavaClass type, ConditionEvents events) {
+                    type.getDirectDependenciesFromSelf().stream()
+                            .filter(use -> belongToAnyOf(SharedStateMachine.class, SharedState.class)
+                                    .test(use.getTargetClass()))
+                            .filter(use ->
+                                    use.convertTo(JavaConstructorCall.class).isEmpty())
+                            .forEach(use -> events.add(SimpleConditionEvent.violated(use, use.getDescription())));
+                }
+            });
 
     /** Only the census knows which nodes understand these requests, and what a missing reply means. */
     @ArchTest

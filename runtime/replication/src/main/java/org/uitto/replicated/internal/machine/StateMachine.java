@@ -1,15 +1,12 @@
 package org.uitto.replicated.internal.machine;
 
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.FailedEntities;
-import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.effect.Decision;
@@ -67,14 +64,9 @@ public interface StateMachine<Command, Event, State> {
         return Constraints.NONE;
     }
 
-    /** Returns the status of each part of a shared log. */
-    default List<PartStatus> parts(State state) {
-        return List.of();
-    }
-
-    /** Returns the states of the running parts of a shared log by name, or else {@code state} under the empty name. */
-    default Map<String, @Nullable Object> partStates(State state) {
-        return Collections.singletonMap("", state);
+    /** Returns null unless this is the state machine of a shared log. */
+    default @Nullable Parts<State> parts() {
+        return null;
     }
 
     /** Returns null if the state is always on the heap. */

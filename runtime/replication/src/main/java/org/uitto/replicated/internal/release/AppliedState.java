@@ -1,9 +1,11 @@
 package org.uitto.replicated.internal.release;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -13,7 +15,10 @@ import org.uitto.replicated.internal.session.Sessions;
 public interface AppliedState<State> {
     State state();
 
-    /** See {@link StateMachine#partStates}. */
+    /** Returns the status of each part of a shared log. */
+    List<PartStatus> partStatuses();
+
+    /** Returns the states of the running parts of a shared log by name, or else the state under the empty name. */
     Map<String, @Nullable Object> partStates();
 
     Sessions sessions();

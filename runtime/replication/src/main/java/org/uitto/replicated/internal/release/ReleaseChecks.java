@@ -77,7 +77,7 @@ public final class ReleaseChecks<State> {
     }
 
     long countParts(PartStatus.State state) {
-        return machine.parts(applied.state()).stream()
+        return applied.partStatuses().stream()
                 .filter(part -> part.state() == state)
                 .count();
     }

@@ -131,8 +131,8 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
                     true);
             return this;
         }
-        replica.applied.inheritMetadata(Objects.requireNonNull(offered));
-        replica.applied.inherit(inherited.state());
+        replica.restorer.inheritMetadata(Objects.requireNonNull(offered));
+        replica.restorer.inherit(inherited.state());
         return handleNotices(follow(deferred));
     }
 

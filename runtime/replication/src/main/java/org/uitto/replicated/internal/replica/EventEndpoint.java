@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.replica;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -23,7 +22,6 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.shared.SharedLog;
-import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RaftInput;
 
@@ -39,7 +37,7 @@ final class EventEndpoint {
     private final LongSupplier clock;
     private final LogLineageTracker lineage;
     private final @Nullable SharedLog sharedLog;
-    private final @Nullable UnreadErasures unread;
+    private final UnreadErasures unread = new UnreadErasures();
     private final Runnable repeatPurge;
     private @Nullable ActorRef<EventFeed.Input> feed;
     private @Nullable ActorRef<Purger.Input> purger;
@@ -58,10 +56,9 @@ final class EventEndpoint {
             LongSupplier clock,
             LogLineageTracker lineage,
             @Nullable SharedLog sharedLog,
-            @Nullable UnreadErasures unread,
             Runnable repeatPurge) {
         this.sharedLog = sharedLog;
-        this.unread = unread;
+
         this.repeatPurge = repeatPurge;
         this.context = context;
         this.raft = raft;
@@ -150,11 +147,7 @@ final class EventEndpoint {
     /** Called also when a part of a shared log has started or was retired. */
     void updatePurger() {
         if (purger != null && !applied.isDiscarded()) {
-            purger.tell(new Purger.Erased(
-                    sentErasures.lastIndex(),
-                    unread == null
-                            ? List.of()
-                            : unread.update((SharedState) applied.state(), applied.erasures(), applied.index())));
+            purger.tell(new Purger.Erased(sentErasures.lastIndex(), unread.update(applied)));
         }
     }
 

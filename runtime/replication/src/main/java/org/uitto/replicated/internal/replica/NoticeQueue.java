@@ -122,9 +122,9 @@ final class NoticeQueue<State> {
     private boolean isOpen(StateStore<State> store, SnapshotRestored restored) {
         if (opened == null && !replica.setup.isStateless().getAsBoolean()) {
             opened = OpenedSnapshot.open(
-                    restored.bytes(), replica.codec, store, replica.setup.folders(), replica.memory::requireRoom);
+                    restored.bytes(), replica.applied, store, replica.setup.folders(), replica.memory::requireRoom);
             if (opened != null) {
-                replica.applied.onOpening();
+                replica.restorer.onOpening();
                 if (notices.peek() instanceof StateReplaced && replica.applied.isComparable()) {
                     opened = opened.thenCombine(replacement.start(), (snapshot, sampled) -> snapshot);
                 }
@@ -139,9 +139,9 @@ final class NoticeQueue<State> {
         CompletableFuture<OpenedSnapshot> result = opened;
         opened = null;
         if (result == null) {
-            replica.applied.restore(restored.position(), restored.bytes());
+            replica.restorer.restore(restored.position(), restored.bytes());
         } else {
-            replica.applied.restore(restored.position(), result.join());
+            replica.restorer.restore(restored.position(), result.join());
         }
         replica.snapshots.onRestored(restored.index(), restored.bytes().lengthBytes());
         if (result != null && result.join().isConverted()) {

@@ -20,6 +20,7 @@ import org.uitto.replicated.internal.divergence.SnapshotExchange;
 import org.uitto.replicated.internal.divergence.StateComparison;
 import org.uitto.replicated.internal.divergence.StateRepair;
 import org.uitto.replicated.internal.machine.InheritedState;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
@@ -41,6 +42,7 @@ import org.uitto.replicated.internal.shared.SharedStateMachine;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.Snapshotter;
+import org.uitto.replicated.internal.state.StateRestorer;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.PeerTransport;
 import org.uitto.role.internal.RaftInput;
@@ -59,6 +61,7 @@ final class ReplicaContext<Command, Event, State> {
     final StateMachine<Command, Event, State> machine;
     final ValueCodec codec;
     final CommittedState<Event, State> applied;
+    final StateRestorer<State> restorer;
     final ReplicaTimers<Command, State> timers;
     final SignalDispatcher<State> signals;
     final EventAndReplySizeLimits limits;
@@ -135,6 +138,7 @@ final class ReplicaContext<Command, Event, State> {
         setup.folders().onCorruption(failure -> execute(() -> storeFailure = failure));
         this.codec = new ValueCodec(system, setup.version()::get);
         this.applied = new CommittedState<>(machine, definition.addressing(), codec, this::logOmission);
+        this.restorer = new StateRestorer<>(applied);
         applied.checkRoomWith(memory::requireRoom);
         if (definition.mayLogStates()) {
             applied.expectWholeStates();
@@ -157,7 +161,6 @@ final class ReplicaContext<Command, Event, State> {
                 setup.clock(),
                 lineage,
                 sharedLog,
-                machine instanceof SharedStateMachine shared ? new UnreadErasures(shared) : null,
                 () -> setup.proxies().apply(setup.consistencyCheck().group()).tell(new LogCommand.RepeatPurge()));
         this.snapshots = new Snapshotter(
                 self,
@@ -177,8 +180,8 @@ final class ReplicaContext<Command, Event, State> {
         this.comparison =
                 new StateComparison(self, peers, this::requestRaftStatus, repair, release::onReport, applied, actor);
         this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, system);
-        this.statuses =
-                new StatusReporter<>(actor, this::requestRaftStatus, applied, snapshots, repair, memory, release);
+        this.statuses = new StatusReporter<>(
+                actor, this::requestRaftStatus, machine, applied, snapshots, repair, memory, release);
 
         Runnable overloaded = OverloadCounters.of(actor, peers.group().value());
         this.limits = new EventAndReplySizeLimits(setup.settings(), LargeMessages.get(system));
@@ -218,9 +221,10 @@ final class ReplicaContext<Command, Event, State> {
 
     @SuppressWarnings("unchecked") // Likewise.
     private ReplicaTimers<Command, State> createTimers() {
-        return machine instanceof SharedStateMachine shared
-                ? (ReplicaTimers<Command, State>) (ReplicaTimers<?, ?>) new SharedTimers(
-                        shared, timersOf -> new RunningTimers<>(timersOf, scheduler, setup.clock(), actor.getLog()))
+        Parts<State> parts = machine.parts();
+        return parts != null
+                ? (ReplicaTimers<Command, State>) new SharedTimers<>(
+                        parts, timersOf -> new RunningTimers<>(timersOf, scheduler, setup.clock(), actor.getLog()))
                 : new RunningTimers<>(state -> machine.timers(state).next(), scheduler, setup.clock(), actor.getLog());
     }
 
@@ -270,7 +274,7 @@ final class ReplicaContext<Command, Event, State> {
     }
 
     private Optional<InheritedState> handOver() {
-        return repair.error().isEmpty() ? applied.handOver() : Optional.empty();
+        return repair.error().isEmpty() ? restorer.handOver() : Optional.empty();
     }
 
     private void onIncompleteState() {

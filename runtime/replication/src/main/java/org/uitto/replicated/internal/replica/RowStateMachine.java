@@ -3,13 +3,10 @@ package org.uitto.replicated.internal.replica;
 import static org.uitto.replicated.internal.machine.ActorWithRows.rewrap;
 import static org.uitto.replicated.internal.machine.ActorWithRows.unwrap;
 
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
@@ -186,16 +183,5 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
     @Override
     public Constraints constraints(Object state) {
         return machine.constraints(unwrap(state));
-    }
-
-    @Override
-    public List<PartStatus> parts(Object state) {
-        return machine.parts(unwrap(state));
-    }
-
-    /** An application's machine has no parts. The checks of stored values need its state with the rows. */
-    @Override
-    public Map<String, @Nullable Object> partStates(Object state) {
-        return Collections.singletonMap("", state);
     }
 }

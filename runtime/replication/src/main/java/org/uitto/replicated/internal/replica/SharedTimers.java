@@ -9,28 +9,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.part.InPart;
-import org.uitto.replicated.internal.shared.SharedState;
-import org.uitto.replicated.internal.shared.SharedStateMachine;
 
 /** Runs the timers of each part of a shared log separately, so that a commit costs nothing for the parts that it does not change. Not thread-safe. */
-final class SharedTimers implements ReplicaTimers<Object, SharedState> {
-    private final SharedStateMachine machine;
+final class SharedTimers<State> implements ReplicaTimers<Object, State> {
+    private final Parts<State> parts;
     private final Function<Function<Object, Timers<Object>>, RunningTimers<Object, Object>> factory;
     private final Map<String, RunningTimers<Object, Object>> byPart = new LinkedHashMap<>();
     private ReplicaSignal.@Nullable LeadershipGained gained;
-    private @Nullable SharedState lastState;
+    private @Nullable State lastState;
 
     /** @param factory creates the timers of one part from the function that declares them */
     SharedTimers(
-            SharedStateMachine machine,
-            Function<Function<Object, Timers<Object>>, RunningTimers<Object, Object>> factory) {
-        this.machine = machine;
+            Parts<State> parts, Function<Function<Object, Timers<Object>>, RunningTimers<Object, Object>> factory) {
+        this.parts = parts;
         this.factory = factory;
     }
 
     @Override
-    public void onSignal(SharedState state, ReplicaSignal signal) {
+    public void onSignal(State state, ReplicaSignal signal) {
         if (signal instanceof ReplicaSignal.LeadershipLost) {
             byPart.values().forEach(timers -> timers.onSignal(state, signal));
             byPart.clear();
@@ -43,14 +41,13 @@ final class SharedTimers implements ReplicaTimers<Object, SharedState> {
     }
 
     @Override
-    public void refresh(SharedState state) {
+    public void refresh(State state) {
         ReplicaSignal leading = gained;
         if (leading != null) {
-            machine.forEachChanged(
+            parts.forEachChanged(
                     lastState,
                     state,
-                    (part, own) -> byPart.computeIfAbsent(
-                                    part, added -> factory.apply(of -> machine.timersOf(part, of)))
+                    (part, own) -> byPart.computeIfAbsent(part, added -> factory.apply(of -> parts.timersOf(part, of)))
                             .onSignal(own, leading));
             lastState = state;
         }
@@ -66,15 +63,15 @@ final class SharedTimers implements ReplicaTimers<Object, SharedState> {
     }
 
     @Override
-    public Optional<Object> fire(Object key, SharedState speculative) {
+    public Optional<Object> fire(Object key, State speculative) {
         return Optional.ofNullable(byPart.get(partOf(key)))
-                .flatMap(timers -> timers.fire(key, machine.stateOf(speculative, partOf(key))));
+                .flatMap(timers -> timers.fire(key, parts.stateOf(speculative, partOf(key))));
     }
 
     @Override
-    public Predicate<SharedState> declares(Object key) {
+    public Predicate<State> declares(Object key) {
         Predicate<Object> ofPart =
                 Objects.requireNonNull(byPart.get(partOf(key))).declares(key);
-        return state -> ofPart.test(machine.stateOf(state, partOf(key)));
+        return state -> ofPart.test(parts.stateOf(state, partOf(key)));
     }
 }

@@ -3,9 +3,13 @@ package org.uitto.replicated.internal.replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.divergence.StateRepair;
+import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
@@ -21,6 +25,7 @@ import org.uitto.role.GroupStatus;
 final class StatusReporter<Event, State> {
     private final ActorContext<ReplicaInput> context;
     private final Runnable requestRaftStatus;
+    private final StateMachine<?, Event, State> machine;
     private final CommittedState<Event, State> applied;
     private final Snapshotter snapshots;
     private final StateRepair repair;
@@ -32,6 +37,7 @@ final class StatusReporter<Event, State> {
     StatusReporter(
             ActorContext<ReplicaInput> context,
             Runnable requestRaftStatus,
+            StateMachine<?, Event, State> machine,
             CommittedState<Event, State> applied,
             Snapshotter snapshots,
             StateRepair repair,
@@ -39,6 +45,7 @@ final class StatusReporter<Event, State> {
             ReleaseChecks<State> release) {
         this.context = context;
         this.requestRaftStatus = requestRaftStatus;
+        this.machine = machine;
         this.applied = applied;
         this.snapshots = snapshots;
         this.repair = repair;
@@ -92,19 +99,30 @@ final class StatusReporter<Event, State> {
                 snapshots.isInProgress(),
                 applied.sessions().count(),
                 skipped.isEmpty() ? digest : "",
-                applied.failedEntities(),
+                machine.failures(applied.state()).entities(),
                 memory.reached(),
                 release.oldVersions(group.log().snapshot()),
-                applied.views(),
+                views(),
                 release.status(),
-                applied.parts());
+                applied.partStatuses());
+    }
+
+    private List<ViewStatus> views() {
+        return applied.store()
+                .map(store -> Stream.concat(
+                                store.views().stream(), machine.constraints(applied.state()).statuses().stream())
+                        .toList())
+                .orElse(List.of());
     }
 
     /** Computes the checksum in the background, like a snapshot. */
     private void digest(GroupStatus group, List<GetReplicaStatus> requesters) {
         ReplicaStatus status = status(group, "");
+        // A state that this node has not computed completely differs from the others for a known reason.
         boolean isComparable = applied.isComparable()
-                && applied.isWhole(); // Otherwise its state legitimately differs from the others.
+                && status.failedEntities().count() == 0
+                && status.parts().stream()
+                        .allMatch(part -> !part.isInLog() || part.state() == PartStatus.State.RUNNING);
         if (!isComparable || !applied.hasState()) {
             requesters.forEach(requester -> requester.reply(status));
             return;

@@ -3,10 +3,9 @@ package org.uitto.replicated.internal.replica;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.uitto.replicated.internal.erasure.Erasures;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.part.InPart;
-import org.uitto.replicated.internal.shared.SharedState;
-import org.uitto.replicated.internal.shared.SharedStateMachine;
+import org.uitto.replicated.internal.state.CommittedState;
 
 /**
  * Tracks the erasures that the parts of a shared log have not applied, because they were suspended on this replica. Every snapshot
@@ -30,19 +29,19 @@ final class UnreadErasures {
         }
     }
 
-    private final SharedStateMachine machine;
     private final Map<String, Range> ranges = new TreeMap<>();
 
-    UnreadErasures(SharedStateMachine machine) {
-        this.machine = machine;
-    }
-
     /** Returns the latest range of each part that has had one since the replica started. */
-    List<Range> update(SharedState state, Erasures erasures, long appliedIndex) {
-        Map<String, Long> suspended = machine.unreadIndexes(state);
-        Map<String, Long> unread = machine.takeResumedIndexes();
+    <State> List<Range> update(CommittedState<?, State> applied) {
+        Parts<State> parts = applied.parts();
+        if (parts == null) {
+            return List.of();
+        }
+        Map<String, Long> suspended = parts.unreadIndexes(applied.state());
+        Map<String, Long> unread = parts.takeResumedIndexes();
         suspended.forEach((part, index) -> unread.merge(part, index, Math::min));
-        Map<String, Long> erased = unread.isEmpty() ? Map.of() : erasures.lastIndexesBy(InPart::partOf);
+        Map<String, Long> erased =
+                unread.isEmpty() ? Map.of() : applied.erasures().lastIndexesBy(InPart::partOf);
         unread.forEach((part, index) -> {
             if (erased.getOrDefault(part, 0L) >= index) {
                 Range earlier = ranges.get(part);
@@ -56,7 +55,7 @@ final class UnreadErasures {
         });
         ranges.replaceAll((part, range) -> range.lastIndex() == Range.SUSPENDED
                         && erased.getOrDefault(part, 0L) < suspended.getOrDefault(part, Long.MAX_VALUE)
-                ? new Range(part, range.firstIndex(), appliedIndex)
+                ? new Range(part, range.firstIndex(), applied.index())
                 : range);
         return List.copyOf(ranges.values());
     }

@@ -40,7 +40,6 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.session.ReplyBatcher;
-import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.ReplicaSettings;
@@ -143,7 +142,7 @@ final class WaitingReads<Command, Event, State> {
 
     /** Makes the callers repeat a batch of queries. Their proxy would take a replica that holds them for one that is down. */
     void postpone(ReadBatch batch) {
-        Rejection reason = applied.state() instanceof SharedState
+        Rejection reason = applied.parts() != null
                 ? new Rejection(
                         ErrorCode.PART_STARTING,
                         "A replica that may run the entity type is restoring or verifying its state.")

@@ -72,6 +72,11 @@ final class PartRunner {
         return Objects.requireNonNull(context.storage());
     }
 
+    /** Returns the state of this part, which must run in {@code shared}. */
+    Object stateIn(SharedState shared) {
+        return Objects.requireNonNull(shared.stateOf(row));
+    }
+
     boolean isRunning() {
         return isRunning;
     }

@@ -1,28 +1,18 @@
 package org.uitto.replicated.internal.shared;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import java.util.zip.CRC32C;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.FailedEntities;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.MessageStatus;
-import org.uitto.replicated.PartStatus;
-import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.PrerequisiteException;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
@@ -30,26 +20,23 @@ import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.Traced;
-import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.part.InPart;
-import org.uitto.replicated.internal.part.PartChecksums;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
-import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 import org.uitto.replicated.internal.shared.Catalog.Row;
 import org.uitto.replicated.internal.shared.SharedLeadership.AwaitPart;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
-import org.uitto.tls.internal.operator.OperatorAccess;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** The state machine of a shared log. It passes each command and event to the machine of its part, which does not know that it shares the log. */
 public final class SharedStateMachine implements StateMachine<Object, Object, SharedState> {
     private final SharedLog log;
     private final StateMachineContext context;
     private final PartHost host;
+    private final CatalogHandler catalog;
+    private final PartReports reports;
     private final PartRunners runners;
     private final PartSignals signals;
     private final SharedStore store;
@@ -66,6 +53,8 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         this.context = context;
         this.host = host;
         this.runners = new PartRunners(log, context, host, new RunnerListener());
+        this.catalog = new CatalogHandler(log, context, host);
+        this.reports = new PartReports(runners, host);
         this.signals = new PartSignals(context, runners);
         this.store = new SharedStore(runners, host, Objects.requireNonNull(context.storage()));
         this.transactions = new TransactionHandler(new PartsOfSteps(), runners, context.system());
@@ -115,16 +104,6 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         }
     }
 
-    /** Returns whether a part runs. The events of any other must stay serialized. */
-    public boolean isRunning(String part) {
-        return runners.running(part) != null;
-    }
-
-    /** Returns whether the events of a part that runs or is starting may replace whole states. */
-    public boolean mayLogStates(String part) {
-        return Objects.requireNonNull(runners.find(part)).mayLogStates;
-    }
-
     @Override
     public SharedState emptyState() {
         return restore(SharedState.EMPTY);
@@ -152,11 +131,11 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                     inPart,
                     command instanceof Traced traced ? new Traced(inPart.value(), traced.trace()) : inPart.value());
         } else if (plain instanceof Transact request) {
-            requireVersion();
+            catalog.requireVersion();
             return transactions.handle(
                     state, request, command instanceof Traced traced ? traced.trace() : Handling.NONE);
         } else if (plain instanceof TransactionKeys.AddPart) {
-            return addParts(
+            return catalog.addParts(
                     state,
                     new LogCommand.AddParts(
                             List.of(Transact.KEYS_PART), context.system().ignoreRef()));
@@ -174,11 +153,11 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                     Objects.requireNonNull(signals.leadership()).resume(resume.id()));
         }
         if (plain instanceof LogCommand.RetirePart retire) {
-            return retirePart(state, retire);
+            return catalog.retirePart(state, retire);
         } else if (plain instanceof LogCommand.RepeatPurge) {
             return Decision.<Object, SharedState>none(state).withEvents(List.of(plain), state);
         }
-        return plain instanceof LogCommand.AddParts add ? addParts(state, add) : read(state, plain);
+        return plain instanceof LogCommand.AddParts add ? catalog.addParts(state, add) : read(state, plain);
     }
 
     private Decision<Object, SharedState> handle(SharedState state, InPart inPart, Object command) {
@@ -198,7 +177,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     private Decision<Object, Object> decide(SharedState state, PartRunner runner, Object command) {
         runners.touch(runner.row.name());
         try {
-            Decision<Object, Object> own = runner.machine.handle(stateOf(state, runner), command);
+            Decision<Object, Object> own = runner.machine.handle(runner.stateIn(state), command);
             if (!own.events().isEmpty()) {
                 handled.add(new Handled(runner, own));
             }
@@ -226,62 +205,17 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         return Decision.of(state, List.of(new Step.Reply(replyTo.unsafeUpcast(), agrees && allAgree)));
     }
 
-    private boolean isEnabled() {
-        return context.protocolVersion().getAsInt() >= ProtocolVersion.SEVENTH;
-    }
-
-    private void requireVersion() {
-        if (!isEnabled()) {
-            throw new RejectionException(
-                    Rejection.of(
-                            "A shared log needs protocol version 7. Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
-        }
-    }
-
-    private Decision<Object, SharedState> addParts(SharedState state, LogCommand.AddParts add) {
-        requireVersion();
-        List<Object> events = add.parts().stream()
-                .distinct()
-                .filter(part -> state.catalog.find(part) == null
-                        && !state.catalog.isRetired(part)
-                        && log.types().containsKey(part))
-                .<Object>map(part -> new LogCommand.PartAdded(part, host.appliedIndex() + 1))
-                .toList();
-        SharedState after = apply(state, events);
-        return namesIn(after, add.replyTo()).withEvents(events, after);
-    }
-
-    private Decision<Object, SharedState> retirePart(SharedState state, LogCommand.RetirePart retire) {
-        Optional<String> refusal = OperatorAccess.get(context.system())
-                .tokenRefusal(retire.token())
-                .or(() -> Optional.of("The leader still runs " + retire.part()
-                                + ". First deploy a release without it to all nodes")
-                        .filter(any -> log.types().containsKey(retire.part())));
-        if (refusal.isPresent()) {
-            throw new RejectionException(Rejection.of(refusal.get() + "."));
-        }
-        List<Object> events = state.catalog.find(retire.part()) == null
-                ? List.of()
-                : List.of(new LogCommand.PartRetired(retire.part()));
-        SharedState after = apply(state, events);
-        return namesIn(after, retire.replyTo()).withEvents(events, after);
-    }
-
-    private static Decision<Object, SharedState> namesIn(SharedState state, ActorRef<LogCommand.PartNames> replyTo) {
-        return Decision.of(state, List.of(new Step.Reply(replyTo.unsafeUpcast(), state.catalog.describe())));
-    }
-
     @Override
     public Decision<Object, SharedState> read(SharedState state, Object command) {
         if (command instanceof LogCommand.GetParts query) {
-            return namesIn(state, query.replyTo());
+            return CatalogHandler.decide(state, List.of(), query.replyTo());
         } else if (command instanceof MessageCommand.GetStatus query
                 && state.catalog.names().isEmpty()) {
             // Without parts, an operator's tool cannot tell a log from an actor.
             return Decision.of(state, List.of(new Step.Reply(query.replyTo().unsafeUpcast(), MessageStatus.NONE)));
         } else if (command instanceof InPart inPart) {
             PartRunner runner = runnerFor(state, inPart);
-            Decision<Object, Object> own = runner.machine.read(stateOf(state, runner), inPart.value());
+            Decision<Object, Object> own = runner.machine.read(runner.stateIn(state), inPart.value());
             return own.withEvents(own.events(), state);
         }
         throw new RejectionException(Rejection.of("A shared log takes only commands for its entity types, and not "
@@ -299,10 +233,6 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             throw new RejectionException(Rejection.of(String.valueOf(unreadable.getMessage())));
         }
         return runner;
-    }
-
-    private static Object stateOf(SharedState state, PartRunner runner) {
-        return Objects.requireNonNull(state.stateOf(runner.row));
     }
 
     @Override
@@ -325,14 +255,14 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         }
         Object first = inPart.value() instanceof CodecException
                 ? null
-                : runner.machine.prerequisite(stateOf(state, runner), inPart.value());
+                : runner.machine.prerequisite(runner.stateIn(state), inPart.value());
         return first == null ? null : new InPart(inPart.part(), first);
     }
 
     private @Nullable Object prerequisiteOfKey(SharedState state, Transact request) {
         if (state.catalog.find(Transact.KEYS_PART) == null) {
             return request.header().mode() == Transact.Mode.COMMIT
-                            && isEnabled()
+                            && catalog.isEnabled()
                             && log.types().containsKey(Transact.KEYS_PART)
                     ? new TransactionKeys.AddPart(request.keyMailbox())
                     : null;
@@ -353,7 +283,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             return command instanceof LogCommand.GetParts || command instanceof AwaitPart;
         }
         PartRunner runner = runners.running(inPart.part());
-        return runner != null && runner.machine.isAllowedInDispute(stateOf(state, runner), inPart.value(), isRead);
+        return runner != null && runner.machine.isAllowedInDispute(runner.stateIn(state), inPart.value(), isRead);
     }
 
     @Override
@@ -361,14 +291,12 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         SharedState after = state;
         Map<String, List<InPart>> byPart = new LinkedHashMap<>();
         for (Object event : events) {
-            if (event instanceof LogCommand.PartAdded added) {
-                after = after.withPart(added.part(), added.firstIndex(), new SuspendedPart(null));
-            } else if (event instanceof LogCommand.PartRetired retired) {
-                after = after.withRetired(retired.part());
-                byPart.remove(retired.part());
-            } else if (!(event instanceof LogCommand.RepeatPurge)) {
-                byPart.computeIfAbsent(((InPart) event).part(), first -> new ArrayList<>())
-                        .add((InPart) event);
+            if (event instanceof InPart inPart) {
+                byPart.computeIfAbsent(inPart.part(), first -> new ArrayList<>())
+                        .add(inPart);
+            } else {
+                after = CatalogHandler.apply(after, event);
+                byPart.keySet().removeIf(after.catalog::isRetired);
             }
         }
         for (Map.Entry<String, List<InPart>> part : byPart.entrySet()) {
@@ -389,7 +317,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         }
         List<Object> own = new ArrayList<>(events.size());
         events.forEach(event -> own.add(runners.decoded(event)));
-        return runner.machine.apply(stateOf(state, runner), own);
+        return runner.machine.apply(runner.stateIn(state), own);
     }
 
     @Override
@@ -403,7 +331,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             PartRunner runner = rejected.command() instanceof InPart inPart ? runners.running(inPart.part()) : null;
             if (runner != null) {
                 runner.machine.onNotice(
-                        stateOf(state, runner),
+                        runner.stateIn(state),
                         new ReplicaNotice.Rejected(
                                 InPart.unwrap(rejected.command()), rejected.reason(), rejected.isTemporary()));
             }
@@ -414,147 +342,28 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         }
     }
 
-    /** Covers the parts that run and have no failed entity. Only replicas with the same such parts are compared. */
     @Override
     public Optional<Checksum> checksum(SharedState state) {
-        Map<String, Checksum> byPart = new TreeMap<>();
-        runners.forEach(
-                state,
-                (runner, own) ->
-                        runner.machine.checksum(own).ifPresent(checksum -> byPart.put(runner.row.name(), checksum)));
-        return Optional.of(sessions -> {
-            CRC32C states = new CRC32C();
-            CRC32C code = new CRC32C();
-            states.update(sessions);
-            SortedMap<String, String> parts = new TreeMap<>();
-            for (Map.Entry<String, Checksum> part : byPart.entrySet()) {
-                StateChecksum own = part.getValue().compute(BytesByPart.NONE);
-                parts.put(part.getKey(), own.checksum());
-                code.update((part.getKey() + " " + own.schema()).getBytes(StandardCharsets.UTF_8));
-            }
-            return new StateChecksum(
-                    PartChecksums.join(Long.toHexString(states.getValue()), parts), Long.toHexString(code.getValue()));
-        });
+        return Optional.of(reports.checksum(state));
     }
 
-    /** Passes on the running parts that have changed between two states, each with its own state. */
-    public void forEachChanged(@Nullable SharedState earlier, SharedState state, BiConsumer<String, Object> action) {
-        state.forEachChangedSince(earlier == null ? SharedState.EMPTY : earlier, row -> {
-            Object own = state.stateOf(row);
-            if (own != null) {
-                action.accept(row.name(), own);
-            }
-        });
-    }
-
-    /** Returns the index of the first unread event of each suspended part that has one. */
-    public Map<String, Long> unreadIndexes(SharedState state) {
-        Map<String, Long> indexes = new TreeMap<>();
-        for (Row row : state.catalog.rows()) {
-            if (state.contentOf(row) instanceof SuspendedPart part
-                    && part.resumedState == null
-                    && part.firstIndex > 0) {
-                indexes.put(row.name(), part.firstIndex);
-            }
-        }
-        return indexes;
-    }
-
-    /** Like {@link #unreadIndexes}, for the parts that have resumed since the last call. */
-    public Map<String, Long> takeResumedIndexes() {
-        Map<String, Long> indexes = new TreeMap<>(runners.resumedIndexes);
-        runners.resumedIndexes.clear();
-        return indexes;
-    }
-
-    /** Returns the state of a running part. */
-    public Object stateOf(SharedState state, String part) {
-        return stateOf(state, Objects.requireNonNull(runners.running(part)));
-    }
-
-    /** Returns the timers of a running part, whose keys and commands are {@link InPart}s. */
-    public Timers<Object> timersOf(String part, Object own) {
-        Timers<Object> plain = Objects.requireNonNull(runners.running(part))
-                .machine
-                .timers(own)
-                .next();
-        Timers<Object> all = Timers.none();
-        for (var each : Inside.byKey(plain).entrySet()) {
-            Object key = new InPart(part, each.getKey());
-            var timer = each.getValue();
-            Object command = new InPart(part, timer.command());
-            all = timer.at().isPresent()
-                    ? all.at(key, timer.at().get(), command)
-                    : all.every(key, timer.interval(), command);
-        }
-        return all;
-    }
-
-    /** The replica runs the timers of each part separately; see {@link #timersOf}. */
     @Override
     public TimerSchedule<Object> timers(SharedState state) {
-        return new TimerSchedule<>(Timers.none(), () -> {
-            List<scala.collection.Iterator<Optional<Object>>> all = new ArrayList<>();
-            runners.forEach(
-                    state,
-                    (runner, own) -> all.add(CollectionConverters.asScala(
-                                    runner.machine.timers(own).corrections().get())
-                            .map(next -> next.map(command -> new InPart(runner.row.name(), command)))));
-            return CollectionConverters.asJava(
-                    CollectionConverters.asScala(all.iterator()).flatMap(commands -> commands));
-        });
+        return reports.timers(state);
     }
 
     @Override
     public Failures failures(SharedState state) {
-        List<FailedEntities.Failure> named = new ArrayList<>();
-        AtomicInteger count = new AtomicInteger();
-        runners.forEach(state, (runner, own) -> {
-            FailedEntities failed = runner.machine.failures(own).entities();
-            count.addAndGet(failed.count());
-            failed.named()
-                    .forEach(each -> named.add(new FailedEntities.Failure(
-                            InPart.keyOf(runner.row.name(), each.entityId()), each.event(), each.error())));
-        });
-        return new Failures(
-                new FailedEntities(
-                        count.get(),
-                        named.stream().limit(FailedEntities.MAX_NAMED).toList()),
-                false);
+        return reports.failures(state);
     }
 
     @Override
     public Constraints constraints(SharedState state) {
-        List<Constraints> all = new ArrayList<>();
-        runners.forEach(state, (runner, own) -> {
-            all.add(runner.machine.constraints(own));
-            if (runner.definition.logsStates()
-                    && (host.lacksData(runner.row.name())
-                            || runner.store.versions().hasUnknownData())) {
-                all.add(new Constraints(
-                        List.of(),
-                        UnreadableValues.NONE.plus(
-                                "The release lacks a stored field of " + runner.row.name()
-                                        + ", so it rejects updates. The node's log names the field. Restore it, or give up its values with @Removed."),
-                        false));
-            }
-        });
-        return new Constraints(
-                all.stream().flatMap(own -> own.statuses().stream()).toList(),
-                all.stream().map(Constraints::unenforceable).reduce(UnreadableValues.NONE, UnreadableValues::plus),
-                all.stream().anyMatch(Constraints::isChecking)
-                        || state.catalog.names().stream().anyMatch(runners::isStarting));
+        return reports.constraints(state);
     }
 
     @Override
-    public List<PartStatus> parts(SharedState state) {
-        return runners.statuses(state);
-    }
-
-    @Override
-    public Map<String, @Nullable Object> partStates(SharedState state) {
-        Map<String, @Nullable Object> states = new LinkedHashMap<>();
-        runners.forEach(state, (runner, own) -> states.put(runner.row.name(), own));
-        return states;
+    public Parts<SharedState> parts() {
+        return reports;
     }
 }

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -134,7 +133,7 @@ final class SharedStore implements StateStore<SharedState> {
             }
         }
         byPart.entrySet()
-                .removeIf(part -> part.getKey().store.isLoaded(stateOf(state, part.getKey()), part.getValue()));
+                .removeIf(part -> part.getKey().store.isLoaded(part.getKey().stateIn(state), part.getValue()));
         return byPart;
     }
 
@@ -143,10 +142,6 @@ final class SharedStore implements StateStore<SharedState> {
         if (runner != null && runner.store.usesDisk()) {
             byPart.computeIfAbsent(runner, first -> new ArrayList<>()).add(runners.decoded(value));
         }
-    }
-
-    private static Object stateOf(SharedState state, PartRunner runner) {
-        return Objects.requireNonNull(state.stateOf(runner.row));
     }
 
     @Override
@@ -161,7 +156,7 @@ final class SharedStore implements StateStore<SharedState> {
             runners.executorOf("").execute(then);
         }
         AtomicInteger left = new AtomicInteger(missing.size());
-        missing.forEach((runner, own) -> runner.store.load(stateOf(state, runner), own, () -> {
+        missing.forEach((runner, own) -> runner.store.load(runner.stateIn(state), own, () -> {
             if (left.decrementAndGet() == 0) {
                 then.run();
             }

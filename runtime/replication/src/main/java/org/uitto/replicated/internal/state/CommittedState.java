@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.state;
 import com.esotericsoftware.kryo.io.Input;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
@@ -20,20 +20,15 @@ import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
-import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.internal.LineageFormat;
-import org.uitto.log.store.SnapshotBytes;
-import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.PartStatus;
-import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.SchemaHistory;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.EntityAddressing;
-import org.uitto.replicated.internal.machine.InheritedState;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -42,51 +37,48 @@ import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.release.AppliedState;
 import org.uitto.replicated.internal.release.GroupClasses;
-import org.uitto.replicated.internal.release.MissingData;
 import org.uitto.replicated.internal.release.RemovedFields;
 import org.uitto.replicated.internal.release.StateOrigin;
 import org.uitto.replicated.internal.release.UnknownDataTracker;
-import org.uitto.replicated.internal.release.UnknownDataTracker.Extent;
 import org.uitto.replicated.internal.release.VersionObserver;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
-import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 
 /**
- * Applies committed entries to the state machine and the sessions of a replica. A snapshot contains both.
+ * Applies committed entries to the state machine and the sessions of a replica. A snapshot contains both. Only
+ * {@link StateRestorer} uses the fields that are not private.
  */
 public final class CommittedState<Event, State> implements AppliedState<State> {
-    private static final byte[] NO_BYTES = {};
 
-    private final StateMachine<?, Event, State> machine;
+    final StateMachine<?, Event, State> machine;
     private final EntityAddressing entities;
     private final ValueCodec codec;
-    private final LogEventReader<Event, State> reader;
-    private final GroupClasses classes;
-    private final RemovedFields removedFields;
-    private final Set<ClassSchema> restoredSchemas = new LinkedHashSet<>();
+    final LogEventReader<Event, State> reader;
+    final GroupClasses classes;
+    final RemovedFields removedFields;
+    final Set<ClassSchema> restoredSchemas = new LinkedHashSet<>();
 
     /** Events that are deserialized but not applied yet. Empty between calls. */
     private final List<Event> pendingEvents = new ArrayList<>();
 
-    private boolean isDiscarded;
-    private boolean isOpening;
+    boolean isDiscarded;
+    boolean isOpening;
 
-    private final EventlessRanges eventless = new EventlessRanges();
-    private Erasures erasures = Erasures.NONE;
+    final EventlessRanges eventless = new EventlessRanges();
+    Erasures erasures = Erasures.NONE;
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
-    private Runnable roomCheck = () -> {};
-    private State state;
-    private Sessions sessions = new Sessions();
-    private PerTermEventSchemas schemas = PerTermEventSchemas.NONE;
-    private final SchemaHistory earlierSchemas = new SchemaHistory();
-    private Lineage lineage = Lineage.UNKNOWN;
-    private long index;
+    Runnable roomCheck = () -> {};
+    State state;
+    Sessions sessions = new Sessions();
+    PerTermEventSchemas schemas = PerTermEventSchemas.NONE;
+    final SchemaHistory earlierSchemas = new SchemaHistory();
+    Lineage lineage = Lineage.UNKNOWN;
+    long index;
     private long releaseIndex;
-    private long origin = StateOrigin.INITIAL;
+    long origin = StateOrigin.INITIAL;
     private int lastChangedSlice;
 
     /** Observes no-op entries, each after all preceding entries have been applied. */
@@ -145,11 +137,6 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return versions;
     }
 
-    /** Records that the store has started to open a snapshot. What it finds there concerns the state after the next restore. */
-    public void onOpening() {
-        isOpening = true;
-    }
-
     @Override
     public ValueCodec codec() {
         return codec;
@@ -200,31 +187,21 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return store().filter(StateStore::usesDisk);
     }
 
-    public List<ViewStatus> views() {
-        StateStore<State> store = machine.store();
-        return store == null
-                ? List.of()
-                : Stream.concat(store.views().stream(), constraints().statuses().stream())
-                        .toList();
+    /** See {@link StateMachine#parts}. */
+    public @Nullable Parts<State> parts() {
+        return machine.parts();
     }
 
-    public StateMachine.Constraints constraints() {
-        return machine.constraints(state);
-    }
-
-    public List<PartStatus> parts() {
-        return machine.parts(state);
+    @Override
+    public List<PartStatus> partStatuses() {
+        Parts<State> parts = parts();
+        return parts == null ? List.of() : parts.statuses(state);
     }
 
     @Override
     public Map<String, @Nullable Object> partStates() {
-        return machine.partStates(state);
-    }
-
-    /** Returns whether this node has computed all of the state, so that its bytes are those of the other replicas. */
-    public boolean isWhole() {
-        return failedEntities().count() == 0
-                && parts().stream().allMatch(part -> !part.isInLog() || part.state() == PartStatus.State.RUNNING);
+        Parts<State> parts = parts();
+        return parts == null ? Collections.singletonMap("", state) : parts.states(state);
     }
 
     /** Deserializes an event that was applied while its part of a shared log was suspended. */
@@ -235,10 +212,6 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     /** Returns the listener for the differences between the stored state of a part of a shared log and the classes. */
     public VersionListener<Omission> stateListenerOf(String part) {
         return reader.stateListenerOf(part);
-    }
-
-    public FailedEntities failedEntities() {
-        return machine.failures(state).entities();
     }
 
     /** Returns whether the state can be compared with that of other replicas, which may run other code. */
@@ -510,101 +483,6 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     @Override
     public PerTermEventSchemas schemas() {
         return schemas;
-    }
-
-    /** Returns the state for a new group; empty if whole events are missing. */
-    public Optional<InheritedState> handOver() {
-        storeVersions();
-        return reader.skipped.isBehind()
-                ? Optional.empty()
-                : Optional.of(new InheritedState(state, reader.skipped.all(), origin, classes.names()));
-    }
-
-    /** Takes over what is known about an inherited state. While it lacks fields, this replica takes no snapshot, so the other group keeps them. */
-    public void inheritMetadata(InheritedState inherited) {
-        origin = inherited.origin();
-        inherited.classNames().forEach(classes::restore);
-        inherited.skipped().forEach(omission -> reader.skip(Extent.PARTS, omission));
-    }
-
-    /** Replaces the empty state with one that the group has inherited. No entry may have been applied. */
-    public void inherit(Object inherited) {
-        state = machine.restore(inherited);
-        passToStore();
-    }
-
-    /** Replaces the state and the sessions with those of a snapshot at {@code position}. */
-    public void restore(LogPosition position, SnapshotBytes bytes) throws CodecException {
-        SnapshotCodec layout = new SnapshotCodec(codec);
-        SnapshotCodec.Opened snapshot = SnapshotCodec.open(bytes);
-        restoreHeader(position, snapshot);
-        state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
-        try {
-            state = machine.restore(layout.readState(snapshot.beforeEachRead(roomCheck), reader.stateListener));
-            SnapshotCodec.schemasOnDisk(state).forEach(stored -> restoredSchemas.addAll(stored.all()));
-            restoreBuiltViews(snapshot);
-        } catch (CodecException e) {
-            if (!reader.skipped.needsOtherSnapshot()) {
-                reader.skip(Extent.STATE, reader.unknownIn(e, index));
-            }
-        }
-    }
-
-    /** Like {@link #restore(LogPosition, SnapshotBytes)}, after the store has opened the snapshot. */
-    public void restore(LogPosition position, OpenedSnapshot snapshot) throws CodecException {
-        restoreHeader(position, snapshot.header);
-        snapshot.schemasOnDisk.forEach(stored -> restoredSchemas.addAll(stored.all()));
-        snapshot.differences.drainTo(reader.stateListener);
-        state = machine.restore(snapshot.state);
-        if (state instanceof SharedState) { // Some of its parts may be on the heap.
-            restoreBuiltViews(snapshot.header);
-        }
-    }
-
-    private void restoreBuiltViews(SnapshotCodec.Opened snapshot) {
-        snapshot.metadata()
-                .get(EntryMetadata.VIEW_CHECKSUMS)
-                .ifPresent(views -> store().ifPresent(store -> store.restoreBuiltViews(views)));
-    }
-
-    private void restoreHeader(LogPosition position, SnapshotCodec.Opened snapshot) throws CodecException {
-        isDiscarded = false;
-        isOpening = false;
-        sessions = snapshot.sessions();
-        EntryMetadata metadata = snapshot.metadata();
-        codec.restoreVersions(metadata, false);
-        metadata.get(EntryMetadata.SESSION_OWNERS).ifPresent(sessions::restoreOwners);
-        // A snapshot from Uitto 0.2 has no lineage; the one that was applied here describes a prefix of it.
-        lineage =
-                metadata.get(EntryMetadata.LINEAGE).map(LineageFormat::ofBytes).orElse(lineage);
-        erasures = metadata.get(EntryMetadata.ERASURES).map(Erasures::ofBytes).orElse(Erasures.NONE);
-        Optional<byte[]> logSchemas = metadata.get(EntryMetadata.LOG_SCHEMAS);
-        schemas = logSchemas.isEmpty()
-                ? PerTermEventSchemas.unknown(position.term())
-                : PerTermEventSchemas.ofBytes(logSchemas.get(), codec);
-        earlierSchemas.restore(metadata.get(EntryMetadata.EARLIER_LOG_SCHEMAS), schemas, codec);
-        byte[] ofState = metadata.get(EntryMetadata.CLASS_SCHEMAS).orElse(NO_BYTES);
-        restoredSchemas.clear();
-        restoredSchemas.addAll(codec.readSchemas(ofState, 0, ofState.length).all());
-        reader.skipped = new UnknownDataTracker();
-        index = position.index();
-        metadata.get(EntryMetadata.EVENTLESS_RANGES)
-                .ifPresentOrElse(ranges -> eventless.restore(ranges, index), () -> eventless.forgetUpTo(index));
-        origin = metadata.get(EntryMetadata.STATE_ORIGIN)
-                .map(new StateOrigin(codec, classes)::restore)
-                .orElse(StateOrigin.INITIAL);
-        reader.versions.onRestoring(index);
-        for (MissingData missing : RemovedFields.missingFrom(metadata)) {
-            Omission omission = missing.stored();
-            if (removedFields.isNeeded(omission)) {
-                reader.skipped.record(Extent.SNAPSHOT, omission, Optional.empty());
-            } else if (missing.isRemovedField() || codec.isDeclaredRemoved(omission)) {
-                removedFields.onRestored(missing);
-            } else {
-                // An unknown class means that whole events are missing.
-                reader.skip(omission.part().isEmpty() ? Extent.EVENTS : Extent.PARTS, omission);
-            }
-        }
     }
 
     /** Returns the time to which an entry with this metadata sets the group's time back, if it does. */

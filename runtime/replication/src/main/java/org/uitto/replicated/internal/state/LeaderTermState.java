@@ -22,6 +22,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
@@ -42,7 +43,6 @@ import org.uitto.replicated.internal.session.ReplyBatcher;
 import org.uitto.replicated.internal.session.SessionEntry;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.replicated.internal.session.SpeculativeState;
-import org.uitto.replicated.internal.shared.SharedStateMachine;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 
 /**
@@ -393,9 +393,8 @@ public final class LeaderTermState<Command, Event, State> {
 
     /** A leader that does not run a part of a shared log lacks its classes, which says nothing about the command. */
     private Object unwrapIfRunning(Object command) {
-        return command instanceof InPart inPart
-                        && machine instanceof SharedStateMachine shared
-                        && shared.isRunning(inPart.part())
+        Parts<State> parts = machine.parts();
+        return command instanceof InPart inPart && parts != null && parts.isRunning(inPart.part())
                 ? inPart.value()
                 : command;
     }

@@ -25,6 +25,7 @@ import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.UnreadEvent;
@@ -32,7 +33,6 @@ import org.uitto.replicated.internal.release.UnknownDataTracker;
 import org.uitto.replicated.internal.release.UnknownDataTracker.Extent;
 import org.uitto.replicated.internal.release.VersionObserver;
 import org.uitto.replicated.internal.session.CommandEntry;
-import org.uitto.replicated.internal.shared.SharedStateMachine;
 
 /**
  * Reads the events of one log entry at a time, and records what this node's classes cannot represent during a rolling update. Not
@@ -64,7 +64,7 @@ final class LogEventReader<Event, State> {
     private final VersionListener<Omission> wholeStateListener = eventListener.forWholeState();
 
     /** Null unless the log is shared. */
-    private final @Nullable SharedStateMachine shared;
+    private final @Nullable Parts<State> shared;
 
     /** The part of a shared log whose data is being read, if any. */
     private @Nullable String part;
@@ -87,7 +87,7 @@ final class LogEventReader<Event, State> {
         this.entities = entities;
         this.codec = codec;
         this.omissionListener = omissionListener;
-        this.shared = machine instanceof SharedStateMachine own ? own : null;
+        this.shared = machine.parts();
     }
 
     void expectWholeStates() {
@@ -155,7 +155,7 @@ final class LogEventReader<Event, State> {
     }
 
     /** Reads the next event of a shared log. That of a part that does not run stays serialized. */
-    private InPart decodeFrame(SharedStateMachine parts, ClassShapes writtenAs) throws CodecException {
+    private InPart decodeFrame(Parts<State> parts, ClassShapes writtenAs) throws CodecException {
         PartFrame frame = PartFrame.enter(entry);
         if (parts.isRunning(frame.part())) {
             return new InPart(frame.part(), decodeOfPart(frame.part(), entry, writtenAs));

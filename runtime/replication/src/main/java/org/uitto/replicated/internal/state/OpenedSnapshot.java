@@ -9,10 +9,8 @@ import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.store.SnapshotBytes;
-import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateStore;
-import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
@@ -40,12 +38,12 @@ public final class OpenedSnapshot {
     /** Starts to open a snapshot. Returns null if it is restored without the store: from heap to heap, or because its classes are unknown. */
     public static <State> @Nullable CompletableFuture<OpenedSnapshot> open(
             SnapshotBytes bytes,
-            ValueCodec codec,
+            CommittedState<?, State> applied,
             StateStore<State> store,
             SnapshotFolders folders,
             Runnable roomCheck) {
         try {
-            SnapshotCodec layout = new SnapshotCodec(codec);
+            SnapshotCodec layout = new SnapshotCodec(applied.codec());
             SnapshotCodec.Opened header = SnapshotCodec.open(bytes);
             Optional<SnapshotManifest> manifest = header.manifest();
             if (manifest.isEmpty() && !store.usesDisk()) {
@@ -55,7 +53,7 @@ public final class OpenedSnapshot {
             Object value = layout.readState(header.beforeEachRead(roomCheck), differences);
             List<ClassShapes> onDisk = SnapshotCodec.schemasOnDisk(value);
             // Each part of a shared log requests a snapshot for itself.
-            boolean isConverted = !(value instanceof SharedState) && manifest.isPresent() != store.usesDisk();
+            boolean isConverted = applied.parts() == null && manifest.isPresent() != store.usesDisk();
             return store.open(manifest.map(files -> new StateStore.Saved(
                                     value,
                                     folders.path(files.folder()),

@@ -32,7 +32,6 @@ import org.uitto.replicated.internal.release.GroupClasses;
 import org.uitto.replicated.internal.release.RemovedFields;
 import org.uitto.replicated.internal.release.SnapshotControl;
 import org.uitto.replicated.internal.release.StateOrigin;
-import org.uitto.replicated.internal.shared.SharedState;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
@@ -363,7 +362,7 @@ public final class Snapshotter implements SnapshotControl {
         long origin = applied.origin();
         long index = applied.index();
         StateVersion<?> version = applied.version();
-        EntryMetadata withRanges = applied.state() instanceof SharedState
+        EntryMetadata withRanges = applied.parts() != null
                 ? otherMetadata.with(
                         EntryMetadata.EVENTLESS_RANGES, applied.eventless().toBytes())
                 : otherMetadata;

@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -24,8 +25,6 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
-import org.uitto.replicated.internal.shared.SharedAddressing;
-import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.ReplicaSettings;
@@ -38,13 +37,13 @@ class WaitingReadsTest {
         kit.shutdownTestKit();
     }
 
-    /** Returns the error code with which a replica that has this state postpones a read. */
+    /** Returns the error code with which a replica that has these parts postpones a read. */
     @SuppressWarnings("unchecked")
-    private ErrorCode postponedWith(Object state) {
+    private ErrorCode postponedWith(@Nullable Object parts) {
         var machine = (StateMachine<Object, Object, Object>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StateMachine.class},
-                (self, method, arguments) -> method.getName().equals("emptyState") ? state : null);
+                (self, method, arguments) -> method.getName().equals("parts") ? parts : null);
         var applied =
                 new CommittedState<>(machine, EntityAddressing.NONE, new ValueCodec(kit.system()), omission -> {});
         TestProbe<ProxyInput> proxy = kit.createTestProbe();
@@ -77,9 +76,10 @@ class WaitingReadsTest {
     /** The read of a shared type may be for an entity, so it must not fail as a missing view. */
     @Test
     void aSharedLogPostponesAReadBecauseItsTypeIsStarting() {
-        SharedLog log = new SharedLog(new SharedAddressing(part -> EntityAddressing.NONE), parts -> {});
+        Object parts = Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Parts.class}, (self, method, arguments) -> fail());
 
-        assertEquals(ErrorCode.PART_STARTING, postponedWith(Inside.emptyState(log.behavior())));
-        assertEquals(ErrorCode.VIEW_BUILDING, postponedWith("ordinary"));
+        assertEquals(ErrorCode.PART_STARTING, postponedWith(parts));
+        assertEquals(ErrorCode.VIEW_BUILDING, postponedWith(null));
     }
 }

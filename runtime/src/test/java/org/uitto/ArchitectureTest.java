@@ -200,6 +200,7 @@ class ArchitectureTest {
                     "org.uitto.role..",
                     "org.uitto.replicated..",
                     "org.uitto.internal.hosting",
+                    "org.uitto.internal.types",
                     "org.uitto.internal.admin",
                     "org.uitto.backup..",
                     "org.uitto.recovery..",

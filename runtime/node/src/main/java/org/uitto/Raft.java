@@ -22,15 +22,16 @@ import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.hosting.ActorSystemEnvironment;
 import org.uitto.internal.hosting.BackupClusterClient;
+import org.uitto.internal.hosting.ClusterNameCheck;
 import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.NodeBackupHost;
 import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.hosting.Proxies;
 import org.uitto.internal.hosting.StartupRestore;
-import org.uitto.internal.hosting.TypePlacement;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.repair.NodeMonitor;
 import org.uitto.internal.settings.SettingException;
+import org.uitto.internal.types.TypePlacement;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -61,6 +62,7 @@ public final class Raft implements Extension {
     private final NodeEnvironment environment;
     private final Proxies proxies;
     private final LocalReplicaRunner hosting;
+    private final TypePlacement placement;
     private final Operations operations;
 
     /**
@@ -76,7 +78,9 @@ public final class Raft implements Extension {
         ProtocolEventPublisher tap =
                 new ProtocolEventPublisher(changed -> system.eventStream().tell(new EventStream.Publish<>(changed)));
         this.proxies = new Proxies(environment, adminClient);
-        this.hosting = new LocalReplicaRunner(environment, adminClient, proxies, tap);
+        ClusterNameCheck names = new ClusterNameCheck(environment, adminClient.census());
+        this.placement = new TypePlacement(environment, this::hosting, proxies, adminClient.census(), names);
+        this.hosting = new LocalReplicaRunner(environment, adminClient, proxies, names, placement, tap);
         proxies.startMemberRefresh(hosting::needsMemberRefresh);
         RegistryClient nodes = new RegistryClient(
                 adminClient, environment.settings(), environment.registry(), environment.clock()::millis);
@@ -243,7 +247,11 @@ public final class Raft implements Extension {
      */
     @InternalApi
     public TypePlacement placement() {
-        return hosting.placement();
+        return placement;
+    }
+
+    private LocalReplicaRunner hosting() {
+        return hosting;
     }
 
     /**

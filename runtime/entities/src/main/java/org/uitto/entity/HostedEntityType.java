@@ -33,7 +33,7 @@ import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.transaction.KeyBehavior;
 import org.uitto.internal.admin.SplitChecks.Participation;
-import org.uitto.internal.hosting.HostedType;
+import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.machine.EntityAddressing;

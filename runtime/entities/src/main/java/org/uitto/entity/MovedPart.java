@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.internal.host.EntityEnvelopes;
 import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.entity.internal.transaction.KeyBehavior;
-import org.uitto.internal.hosting.HostedType;
+import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 

@@ -27,7 +27,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.internal.admin.SplitChecks;
-import org.uitto.internal.hosting.HostedType;
+import org.uitto.internal.types.HostedType;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Consistency;

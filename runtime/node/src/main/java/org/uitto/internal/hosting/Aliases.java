@@ -42,7 +42,7 @@ public final class Aliases {
     }
 
     /** Takes the catalog of a log. */
-    void update(GroupId log, LogCommand.PartNames catalog) {
+    public void update(GroupId log, LogCommand.PartNames catalog) {
         catalog.parts().forEach(part -> add(new GroupId(part), log));
         catalog.retired().forEach(part -> remove(new GroupId(part), log));
     }
@@ -63,7 +63,7 @@ public final class Aliases {
         listeners.add(listener);
     }
 
-    Map<GroupId, GroupId> all() {
+    public Map<GroupId, GroupId> all() {
         return new TreeMap<>(logs);
     }
 }

@@ -37,7 +37,7 @@ public final class ClusterNameCheck {
     private final Map<String, String> refusals = new TreeMap<>();
     private boolean isOver;
 
-    ClusterNameCheck(NodeEnvironment environment, CensusTaker census) {
+    public ClusterNameCheck(NodeEnvironment environment, CensusTaker census) {
         this.environment = environment;
         this.census = census;
         this.own = environment.system().settings().config().getString("uitto.cluster");

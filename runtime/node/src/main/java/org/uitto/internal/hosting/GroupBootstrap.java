@@ -27,10 +27,10 @@ final class GroupBootstrap {
     private final UittoSettings settings;
     private final AdminClient admin;
     private final ClusterNameCheck names;
-    private final TypePlacement placement;
+    private final TypeLocations placement;
     private final long startedAtNanos;
 
-    GroupBootstrap(NodeEnvironment environment, AdminClient admin, ClusterNameCheck names, TypePlacement placement) {
+    GroupBootstrap(NodeEnvironment environment, AdminClient admin, ClusterNameCheck names, TypeLocations placement) {
         this.placement = placement;
         this.environment = environment;
         this.system = environment.system();

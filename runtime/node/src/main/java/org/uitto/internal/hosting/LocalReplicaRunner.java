@@ -58,7 +58,7 @@ public final class LocalReplicaRunner {
     private final Optional<RetirementAgent> retirement;
     private final Optional<StoredGroupDirectory> storedGroups;
     private final Proxies proxies;
-    private final TypePlacement placement;
+    private final TypeLocations placement;
     private final Set<GroupId> reservedForLogs = ConcurrentHashMap.newKeySet();
 
     /**
@@ -67,7 +67,13 @@ public final class LocalReplicaRunner {
      * @param proxies this node's access to all groups
      * @param listener receives the protocol events of the replicas
      */
-    public LocalReplicaRunner(NodeEnvironment environment, AdminClient admin, Proxies proxies, Listener listener) {
+    public LocalReplicaRunner(
+            NodeEnvironment environment,
+            AdminClient admin,
+            Proxies proxies,
+            ClusterNameCheck names,
+            TypeLocations placement,
+            Listener listener) {
         this.environment = environment;
         this.system = environment.system();
         this.hosted = new HostedGroups(environment, this::onReplicaTerminated, this::onClientWaiting);
@@ -75,8 +81,8 @@ public final class LocalReplicaRunner {
         this.events = new EventSources(environment, hosted, proxies::contactsOf);
         Optional<NodeId> node = environment.settings().node();
         this.proxies = proxies;
-        this.names = new ClusterNameCheck(environment, admin.census());
-        this.placement = new TypePlacement(environment, this, proxies, admin.census(), names);
+        this.names = names;
+        this.placement = placement;
         node.ifPresent(self -> proxies.aliases().subscribe((part, log) -> {
             hosted.alias(part, log);
             placement.onChange(part);
@@ -130,18 +136,18 @@ public final class LocalReplicaRunner {
     }
 
     /** Opens the persistence plugins and the registry, unless that has been done. */
-    void prepare() {
+    public void prepare() {
         factory.orElseThrow().prepareData();
         environment.registry().open(props -> environment.spawn(props, "uitto-registry"));
     }
 
     /** Records that the application runs an entity type, wherever that lives; see {@link RetirementAgent#onStart}. */
-    void onHosted(GroupId type) {
+    public void onHosted(GroupId type) {
         retirement.ifPresent(agent -> agent.onStart(type));
     }
 
     /** Reserves the group name of a shared log. */
-    void requireNoActorNamed(GroupId log) {
+    public void requireNoActorNamed(GroupId log) {
         if (!reservedForLogs.contains(log) && supervisor.actorOf(log).isPresent()) {
             throw nameOfLog(log);
         }
@@ -164,17 +170,17 @@ public final class LocalReplicaRunner {
         return proxies.lookup();
     }
 
-    public TypePlacement placement() {
+    public TypeLocations placement() {
         return placement;
     }
 
     /** Returns those of {@code groups} of which this node's journal has entries. */
-    CompletionStage<List<GroupId>> withData(List<GroupId> groups) {
+    public CompletionStage<List<GroupId>> withData(List<GroupId> groups) {
         return storedGroups.orElseThrow().withData(groups);
     }
 
     /** Returns whether a part of a shared log keeps its events, as a group of its own would. */
-    boolean retainsEvents(GroupId part, ReplicatedBehavior<?, ?, ?> behavior) {
+    public boolean retainsEvents(GroupId part, ReplicatedBehavior<?, ?, ?> behavior) {
         return events.retains(part, behavior);
     }
 

@@ -21,37 +21,37 @@ import org.uitto.role.GroupStatus;
  *
  * @param cannotHave tells whether the node at an address, which has not replied, is known to lack a group
  */
-record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
-    static boolean isLog(GroupId group) {
+public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
+    public static boolean isLog(GroupId group) {
         return SharedLog.mayBeLog(group);
     }
 
     /** Returns the logs that a node runs or stores. */
-    Set<GroupId> logs() {
+    public Set<GroupId> logs() {
         return census.responsive().stream()
                 .flatMap(node -> logsOn(node).stream())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    static List<GroupId> logsOn(NodeCensus node) {
+    public static List<GroupId> logsOn(NodeCensus node) {
         return node.copies().keySet().stream()
                 .filter(group -> node.version() >= ProtocolVersion.SEVENTH && isLog(group))
                 .toList();
     }
 
     /** Returns whether a node is known to have data of a group. */
-    boolean hasData(GroupId group) {
+    public boolean hasData(GroupId group) {
         return census.responsive().stream().anyMatch(node -> node.copyOf(group).hasData());
     }
 
-    boolean mayHaveData(GroupId group) {
+    public boolean mayHaveData(GroupId group) {
         return census.responsive().stream()
                 .anyMatch(node ->
                         node.copies().containsKey(group) && node.copyOf(group).mayHaveData());
     }
 
     /** Returns the log that has a type. */
-    Optional<GroupId> logOf(GroupId type) {
+    public Optional<GroupId> logOf(GroupId type) {
         return census.responsive().stream()
                 .flatMap(node -> node.statuses().stream())
                 .filter(status ->
@@ -67,7 +67,7 @@ record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
     }
 
     /** Returns why no log may be started yet. */
-    Optional<String> obstacleToStart() {
+    public Optional<String> obstacleToStart() {
         return census.responsive().stream()
                 .filter(node -> node.version() < ProtocolVersion.SEVENTH)
                 .findFirst()
@@ -78,7 +78,7 @@ record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
     }
 
     /** Returns why {@code log} must not add {@code type} yet. The census shows that it may only if it has read the journals. */
-    Optional<String> obstacleToAdd(GroupId type, GroupId log) {
+    public Optional<String> obstacleToAdd(GroupId type, GroupId log) {
         Optional<GroupStatus> leader = census.leaderOf(log);
         List<String> members = leader.stream()
                 .flatMap(status -> status.configuration().members().values().stream())
@@ -125,7 +125,7 @@ record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
     }
 
     /** Returns whether each node that has replied is known to have no data of a group. */
-    boolean isAbsent(GroupId group) {
+    public boolean isAbsent(GroupId group) {
         return census.responsive().stream().noneMatch(node -> node.copyOf(group).mayHaveData());
     }
 }

@@ -92,7 +92,7 @@ final class ReplicaFactory {
             ReplicaSupervisor supervisor,
             EventSources events,
             Proxies proxies,
-            TypePlacement placement,
+            TypeLocations placement,
             LocalReplicaRunner.Listener listener) {
         this.environment = environment;
         this.system = environment.system();
@@ -104,7 +104,7 @@ final class ReplicaFactory {
         this.bootstraps = new GroupBootstrap(environment, admin, names, placement);
         this.proxies = proxies;
         this.listener = listener;
-        this.hub = spawnBesideRemoting(environment, newHub(environment, placement.remoteLogs()), Members.HUB);
+        this.hub = spawnBesideRemoting(environment, newHub(environment, placement), Members.HUB);
         this.startPermitter = spawnBesideRemoting(
                 environment,
                 StartPermitter.create(
@@ -125,7 +125,7 @@ final class ReplicaFactory {
                 Members.GROUPS);
     }
 
-    private static Behavior<NodeHub.Message> newHub(NodeEnvironment environment, RemoteLogs remoteLogs) {
+    private static Behavior<NodeHub.Message> newHub(NodeEnvironment environment, TypeLocations placement) {
         UittoSettings settings = environment.settings();
         return NodeHub.create(
                 new HubSetup(
@@ -137,7 +137,7 @@ final class ReplicaFactory {
                         environment.newRandom(),
                         settings.detectsCrashes()),
                 environment.clock(),
-                remoteLogs::onCall);
+                placement::onCall);
     }
 
     /**

@@ -59,7 +59,7 @@ public final class TypeLookup {
     }
 
     /** Records why a type of this node is not added to its log yet; empty if it no longer waits. */
-    void setWaiting(GroupId type, Optional<String> reason) {
+    public void setWaiting(GroupId type, Optional<String> reason) {
         reason.ifPresentOrElse(text -> waitingHere.put(type, text), () -> waitingHere.remove(type));
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.pekko.ConfigurationException;
-import org.uitto.internal.hosting.HostedType;
+import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.internal.shared.SharedLog;
 
 /** The settings that select the shared log of a new entity type. */

@@ -1,4 +1,4 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -13,6 +13,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.internal.hosting.Aliases;
+import org.uitto.internal.hosting.NodeEnvironment;
+import org.uitto.internal.hosting.Proxies;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;

@@ -1,10 +1,11 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.uitto.internal.hosting.PlacementCensus;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 

@@ -1,4 +1,4 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;

@@ -1,4 +1,4 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import java.util.List;
 import java.util.Map;
@@ -10,6 +10,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.uitto.internal.hosting.Aliases;
+import org.uitto.internal.hosting.LocalReplicaRunner;
+import org.uitto.internal.hosting.NodeEnvironment;
+import org.uitto.internal.hosting.ReplicaDefinition;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.part.Transact;

@@ -1,4 +1,4 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -20,20 +21,29 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.internal.census.CensusTaker;
 import org.uitto.internal.census.NodeCensus;
-import org.uitto.internal.hosting.PlacedType.Phase;
+import org.uitto.internal.hosting.Aliases;
+import org.uitto.internal.hosting.ClusterNameCheck;
+import org.uitto.internal.hosting.LocalReplicaRunner;
+import org.uitto.internal.hosting.NodeEnvironment;
+import org.uitto.internal.hosting.PlacementCensus;
+import org.uitto.internal.hosting.Proxies;
+import org.uitto.internal.hosting.TypeLocations;
+import org.uitto.internal.hosting.TypeLookup;
 import org.uitto.internal.registry.GroupInventory;
+import org.uitto.internal.types.PlacedType.Phase;
 import org.uitto.log.GroupId;
+import org.uitto.node.Contact;
 
 /**
  * Finds out where each entity type of this node lives, and runs it there: in its own groups, or in a shared log. The settings decide only for a type that no node has; see
  * {@code docs/internals/mechanisms/shared-log.md}. The methods that are private or serve the {@link NewTypeSearch} run in one actor, and all others are thread-safe.
  */
-public final class TypePlacement {
+public final class TypePlacement implements TypeLocations {
     private static final Duration MIN_PAUSE = Duration.ofMillis(20);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
     private final NodeEnvironment environment;
-    private final LocalReplicaRunner hosting;
+    private final Supplier<LocalReplicaRunner> hosting;
     private final Aliases aliases;
     private final TypeLookup lookup;
 
@@ -50,9 +60,10 @@ public final class TypePlacement {
     private boolean isWaiting;
     private boolean isScheduled;
 
-    TypePlacement(
+    /** @param hosting not called during construction */
+    public TypePlacement(
             NodeEnvironment environment,
-            LocalReplicaRunner hosting,
+            Supplier<LocalReplicaRunner> hosting,
             Proxies proxies,
             CensusTaker census,
             ClusterNameCheck names) {
@@ -69,8 +80,8 @@ public final class TypePlacement {
 
     /** Runs a type. Without a configured log, its own groups start before this method returns. A repeated call starts those that were stopped. */
     public void host(HostedType type) {
-        hosting.onHosted(new GroupId(type.group()));
-        type.configuredLog().map(GroupId::new).ifPresent(hosting::requireNoActorNamed);
+        hosting.get().onHosted(new GroupId(type.group()));
+        type.configuredLog().map(GroupId::new).ifPresent(hosting.get()::requireNoActorNamed);
         PlacedType placed = new PlacedType(type, catalogs.nextTypeNumber(), environment.nanoTime());
         PlacedType earlier = types.putIfAbsent(placed.group(), placed);
         Phase phase = (earlier == null ? placed : earlier).phase;
@@ -114,7 +125,7 @@ public final class TypePlacement {
 
     private synchronized void open(HostedType first) {
         if (actor == null) {
-            hosting.prepare();
+            hosting.get().prepare();
             actor = environment
                     .watcher()
                     .add(environment.spawn(
@@ -125,7 +136,7 @@ public final class TypePlacement {
                             "uitto-placement",
                             DispatcherSelector.blocking()));
             execute(() -> {
-                logs = new LocalSharedLogs(environment, hosting, aliases, first, this::execute);
+                logs = new LocalSharedLogs(environment, hosting.get(), aliases, first, this::execute);
                 aliases.all().keySet().forEach(ownGroups::close);
             });
         }
@@ -168,12 +179,13 @@ public final class TypePlacement {
         return pending.contains(placed);
     }
 
-    RemoteLogs remoteLogs() {
-        return remoteLogs;
+    @Override
+    public void onCall(Contact from) {
+        remoteLogs.onCall(from);
     }
 
-    /** Called for each change of an alias and each new type. A part starts at once, so that no request finds it suspended in between. */
-    void onChange(GroupId part) {
+    @Override
+    public void onChange(GroupId part) {
         PlacedType placed = types.get(part);
         LocalSharedLogs local = logs;
         if (placed != null) {
@@ -185,32 +197,32 @@ public final class TypePlacement {
         execute(() -> ownGroups.close(part));
     }
 
-    /** Returns for how long the search for a type has delayed the start of a log; 0 for any other group. */
-    long startDelayNanos(GroupId group) {
+    @Override
+    public long startDelayNanos(GroupId group) {
         return search.startDelayNanos(group);
     }
 
-    /** Returns whether a group must not bootstrap, because a shared log may have its type. */
-    boolean holdsBootstrap(GroupId group) {
+    @Override
+    public boolean holdsBootstrap(GroupId group) {
         PlacedType placed = types.get(group);
         return placed != null && (placed.phase != Phase.OWN || !catalogs.isAbsentFrom(remoteLogs.announced(), placed));
     }
 
-    /** Returns whether {@code node} runs or stores a shared log that may have the type of {@code group}, and starts to find out. */
-    boolean mayShare(NodeCensus node, GroupId group) {
+    @Override
+    public boolean mayShare(NodeCensus node, GroupId group) {
         PlacedType placed = types.get(group);
         return placed != null && !catalogs.isAbsentFrom(PlacementCensus.logsOn(node), placed);
     }
 
-    /** Returns whether the node at {@code address}, which does not reply, has {@code group} neither as a group nor as a part. */
-    boolean cannotHave(String address, GroupId group) {
+    @Override
+    public boolean cannotHave(String address, GroupId group) {
         PlacedType placed = types.get(group);
         GroupInventory inventory = environment.registry().inventory();
         return inventory.excludes(address, group)
                 && (placed == null || catalogs.isAbsentFrom(inventory.groups(PlacementCensus::isLog), placed));
     }
 
-    /** Returns why this node is not ready. A new type that waits for other nodes is no reason, because a rolling update must continue. */
+    @Override
     public List<String> obstacles() {
         return types.values().stream()
                 .filter(placed -> placed.phase == Phase.READING
@@ -237,7 +249,8 @@ public final class TypePlacement {
         List<PlacedType> reading = in(Phase.READING);
         if (!reading.isEmpty()) {
             await(
-                    hosting.withData(reading.stream().map(PlacedType::group).toList()),
+                    hosting.get()
+                            .withData(reading.stream().map(PlacedType::group).toList()),
                     found -> reading.forEach(placed -> onRead(placed, found)));
         } else if (!in(Phase.SEARCHING).isEmpty()) {
             search.takeCensus(in(Phase.SEARCHING), true);

@@ -1,9 +1,13 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.uitto.internal.hosting.Aliases;
+import org.uitto.internal.hosting.LocalReplicaRunner;
+import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.log.GroupId;
 import org.uitto.log.store.LogStore;
 import org.uitto.log.store.internal.SharedLogRecords;
@@ -11,7 +15,7 @@ import org.uitto.log.store.internal.SharedLogRecords;
 /** Keeps a part of a shared log from running as a group of its own on this node, also after a downgrade to Uitto 0.6. */
 final class OwnGroupCloser {
     private final NodeEnvironment environment;
-    private final LocalReplicaRunner hosting;
+    private final Supplier<LocalReplicaRunner> hosting;
     private final Aliases aliases;
     private final Executor actor;
 
@@ -22,7 +26,7 @@ final class OwnGroupCloser {
     private final Set<GroupId> closed = new HashSet<>();
 
     /** @param actor runs a task in the actor of the {@link TypePlacement}, which also calls {@link #close} */
-    OwnGroupCloser(NodeEnvironment environment, LocalReplicaRunner hosting, Aliases aliases, Executor actor) {
+    OwnGroupCloser(NodeEnvironment environment, Supplier<LocalReplicaRunner> hosting, Aliases aliases, Executor actor) {
         this.environment = environment;
         this.hosting = hosting;
         this.aliases = aliases;
@@ -44,7 +48,7 @@ final class OwnGroupCloser {
             closed.remove(part);
         } else if (closed.add(part)) {
             synchronized (ownGroupsLock) {
-                var unused = hosting.stop(part).thenRun(() -> actor.execute(() -> writeMarker(part)));
+                var unused = hosting.get().stop(part).thenRun(() -> actor.execute(() -> writeMarker(part)));
             }
         }
     }

@@ -1,4 +1,4 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import java.time.Duration;
 import java.util.List;
@@ -7,6 +7,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.CensusTaker;
+import org.uitto.internal.hosting.ClusterNameCheck;
+import org.uitto.internal.hosting.NodeEnvironment;
+import org.uitto.internal.hosting.PlacementCensus;
+import org.uitto.internal.hosting.Proxies;
 import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.node.Contact;

@@ -1,4 +1,4 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +14,12 @@ import org.uitto.internal.census.Census;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.CensusTaker;
 import org.uitto.internal.census.Uncertainty;
-import org.uitto.internal.hosting.PlacedType.Phase;
+import org.uitto.internal.hosting.Aliases;
+import org.uitto.internal.hosting.NodeEnvironment;
+import org.uitto.internal.hosting.PlacementCensus;
+import org.uitto.internal.hosting.Proxies;
+import org.uitto.internal.hosting.TypeLookup;
+import org.uitto.internal.types.PlacedType.Phase;
 import org.uitto.log.GroupId;
 
 /** Searches the cluster for the types that have a configured log, and adds those that no node has. Used by the actor of the {@link TypePlacement}. */

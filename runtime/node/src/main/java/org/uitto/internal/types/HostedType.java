@@ -1,4 +1,4 @@
-package org.uitto.internal.hosting;
+package org.uitto.internal.types;
 
 import java.util.Optional;
 import org.uitto.replicated.ReplicatedBehavior;

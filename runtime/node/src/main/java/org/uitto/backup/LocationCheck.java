@@ -21,10 +21,10 @@ import org.uitto.platform.Platform;
  * new, unmounted or emptied. Blocks its thread; other threads may call only {@link #newest()}, {@link #onReports} and {@link #findings}.
  */
 final class LocationCheck {
-    /** Starts a line of a report's error that is a {@link BackupStatus#problems problem}. */
+    /** Starts a line of a report's error that is a {@link BackupStatus#problems problem}. Part of the protocol. */
     static final String PROBLEM = "Wrong backup location: ";
 
-    /** Starts a line of a report's error that is a {@link BackupStatus#notices notice}. */
+    /** Starts a line of a report's error that is a {@link BackupStatus#notices notice}. Part of the protocol. */
     static final String NOTICE = "New backup location: ";
 
     /** With a point's number, the name of the object by which an operator accepts the loss of the points up to that one. */
@@ -192,7 +192,7 @@ final class LocationCheck {
     private Optional<Point> pointElsewhere() {
         List<Report> all = reports;
         boolean isChanging = !notice().isEmpty()
-                || all.stream().anyMatch(report -> report.error().contains(NOTICE));
+                || all.stream().flatMap(report -> report.error().lines()).anyMatch(line -> line.startsWith(NOTICE));
         return all.stream()
                 .filter(report -> report.holdsLease() && report.sequence() > 0)
                 .map(Point::of)

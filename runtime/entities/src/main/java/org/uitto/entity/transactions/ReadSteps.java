@@ -128,7 +128,10 @@ final class ReadSteps {
         }
     }
 
-    /** Runs a read of records. Only the leader knows whether their type has records, and its handler's failure then names the command. */
+    /**
+     * Runs a read of records. Only the leader knows whether their type has records, and Uitto 0.7 has no code for that.
+     * The failure of any other handler names the class of the command, which is part of the protocol.
+     */
     <T> T ofRecords(EntityTypeKey<?> type, Supplier<T> read) {
         try {
             return read.get();

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -88,7 +89,7 @@ final class TransactionClient implements Extension {
         if (!waitFor(result, timeout.multipliedBy(2).plus(TIMEOUT_MARGIN))) {
             throw (Thread.currentThread().isInterrupted()
                             ? new ReplicationException.UnknownOutcome(
-                                    "The transaction was interrupted. It may still take effect.")
+                                    "The transaction was interrupted" + TransactionSender.MAY_TAKE_EFFECT + ".")
                             : TransactionSender.timedOut(timeout))
                     .withCaller();
         }
@@ -125,7 +126,8 @@ final class TransactionClient implements Extension {
     private static ReplicationException unread(ReplicationException.UnknownOutcome cause) {
         return new ReplicationException.NotLeader(
                 "This call of the transaction had no effect, because one of its reads has failed: "
-                        + String.valueOf(cause.getMessage()).replaceFirst("\\. It may still take effect.*", ""));
+                        + String.valueOf(cause.getMessage())
+                                .split(Pattern.quote(TransactionSender.MAY_TAKE_EFFECT), 2)[0]);
     }
 
     private static void block(CompletableFuture<?> future, Duration limit) {

@@ -41,6 +41,9 @@ import org.uitto.text.internal.Durations;
  * {@link ReplicationException} or a wrong use. Thread-safe.
  */
 final class TransactionSender {
+    /** Starts the end of a message that is wrong for a read; see {@link TransactionClient#ofRead}. */
+    static final String MAY_TAKE_EFFECT = ". It may still take effect";
+
     private static final Duration MOVE_DELAY = Duration.ofMillis(200);
     private static final Duration MAX_AGE_OF_LOGS = Duration.ofSeconds(10);
 
@@ -289,7 +292,7 @@ final class TransactionSender {
 
     static ReplicationException timedOut(Duration timeout) {
         return new ReplicationException.UnknownOutcome("The transaction timed out after " + Durations.format(timeout)
-                + ". It may still take effect, so repeat it only with the same idempotency key.");
+                + MAY_TAKE_EFFECT + ", so repeat it only with the same idempotency key.");
     }
 
     /**

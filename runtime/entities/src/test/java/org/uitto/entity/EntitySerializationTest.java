@@ -41,12 +41,9 @@ import org.uitto.kryo.internal.release.VersionDifferences;
 
 /** Golden bytes of the entity host's commands, replies, events and snapshots. A changed format needs a new Kryo id. */
 class EntitySerializationTest {
-    private static final ActorTestKit KIT = ActorTestKit.create(
-            ConfigFactory.parseString("""
-                    pekko.actor.provider = remote
-                    pekko.remote.warn-about-direct-use = off
-                    pekko.remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = 0 } }
-                    """).withFallback(Purse.REGISTRATIONS).withFallback(ConfigFactory.load()));
+    private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString(LayoutCheck.REMOTING)
+            .withFallback(Purse.REGISTRATIONS)
+            .withFallback(ConfigFactory.load()));
 
     /** The reference pekko://s@h:1/user/p#1. */
     private static final String REF = "5170656b6b6f3a2f2f7340683a312f757365722f7023b1";

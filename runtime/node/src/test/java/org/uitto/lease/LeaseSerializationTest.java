@@ -20,11 +20,7 @@ import org.uitto.kryo.KryoSerializationException;
 /** Golden bytes of the lease messages, events and state. A changed format needs a new Kryo id. */
 class LeaseSerializationTest {
     private static final ActorTestKit KIT =
-            ActorTestKit.create(ConfigFactory.parseString("""
-                pekko.actor.provider = remote
-                pekko.remote.warn-about-direct-use = off
-                pekko.remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = 0 } }
-                """).withFallback(ConfigFactory.load()));
+            ActorTestKit.create(ConfigFactory.parseString(LayoutCheck.REMOTING).withFallback(ConfigFactory.load()));
 
     /** The reference pekko://s@h:1/user/p#1. */
     private static final String REF = "5170656b6b6f3a2f2f7340683a312f757365722f7023b1";

@@ -2,9 +2,9 @@ package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.NotebookCluster.CLIENT;
 import static org.uitto.entity.NotebookCluster.TIMEOUT;
+import static org.uitto.internal.testing.Failures.assertFails;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -241,10 +240,5 @@ class ViewListsTest {
                                 .mapToObj(i -> Key.of(i))
                                 .toList()))
                 .forEach(call -> assertThrows(IllegalArgumentException.class, call));
-    }
-
-    private static void assertFails(String text, Executable call) {
-        String failure = assertThrows(CompletionException.class, call).toString();
-        assertTrue(failure.contains(text), failure);
     }
 }

@@ -15,6 +15,13 @@ import java.util.SplittableRandom;
 
 /** Checks a serializer against golden bytes, every truncation of them, and random corruption. */
 public final class LayoutCheck {
+    /** The settings of an actor system that can serialize the references of remote actors. */
+    public static final String REMOTING = """
+            pekko.actor.provider = remote
+            pekko.remote.warn-about-direct-use = off
+            pekko.remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = 0 } }
+            """;
+
     private static final int MUTATIONS = Seeds.count(1_000, 20_000);
     private static final long ALLOWED_BYTES = 256 * 1024;
 

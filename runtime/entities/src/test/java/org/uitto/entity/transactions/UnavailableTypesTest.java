@@ -1,7 +1,6 @@
 package org.uitto.entity.transactions;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Failures.assertFails;
 
 import java.time.Duration;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.Optional;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
@@ -23,10 +21,6 @@ import org.uitto.replicated.ReplicationException;
 /** Transactions whose types cannot take part. */
 @Tag("thorough")
 class UnavailableTypesTest {
-    private static void assertFails(Class<? extends Throwable> type, Executable call, String... texts) {
-        String failure = assertThrows(type, call).toString();
-        List.of(texts).forEach(text -> assertTrue(failure.contains(text), failure));
-    }
 
     @Test
     void aClientLearnsThatTheClusterNeedsAnUpgradeOrLacksAType() {

@@ -17,11 +17,7 @@ import org.uitto.log.GroupId;
 /** Golden bytes of the request for the places of entity types, and of its reply. A changed format needs a new Kryo id. */
 class TypePlacesSerializationTest {
     private static final ActorTestKit KIT =
-            ActorTestKit.create(ConfigFactory.parseString("""
-                    pekko.actor.provider = remote
-                    pekko.remote.warn-about-direct-use = off
-                    pekko.remote.artery { transport = tcp, canonical { hostname = "127.0.0.1", port = 0 } }
-                    """).withFallback(ConfigFactory.load()));
+            ActorTestKit.create(ConfigFactory.parseString(LayoutCheck.REMOTING).withFallback(ConfigFactory.load()));
 
     @AfterAll
     static void stop() {

@@ -1,9 +1,8 @@
 package org.uitto.entity.records;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.records.Sequence.SKIPPED_BY_RESTORE;
+import static org.uitto.internal.testing.Failures.assertFails;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -13,13 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
 import org.uitto.backup.BackupChain;
@@ -101,12 +98,6 @@ class SequenceRestoreTest {
                 .<Long>ask(replyTo -> new SequenceBehavior.Reserve(0, replyTo), TIMEOUT)
                 .toCompletableFuture()
                 .join();
-    }
-
-    private static void assertFails(String reason, Executable call) {
-        String message =
-                String.valueOf(assertThrows(CompletionException.class, call).getMessage());
-        assertTrue(message.contains(reason), message);
     }
 
     @Test

@@ -2,21 +2,19 @@ package org.uitto.internal.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
 import static org.uitto.internal.repair.RepairCluster.n;
+import static org.uitto.internal.testing.Failures.assertFails;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.balance.NodesStatus;
@@ -41,12 +39,6 @@ class NodeRetirementSimulationTest {
         for (NodeId node : nodes) {
             assertEquals(0, cluster.replicasOn(node));
         }
-    }
-
-    private static void assertFails(String reason, Executable call) {
-        String message =
-                String.valueOf(assertThrows(CompletionException.class, call).getMessage());
-        assertTrue(message.contains(reason), message);
     }
 
     private static List<NodeId> retiring(RepairCluster cluster) {

@@ -25,6 +25,34 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its nodes run. */
 @Timeout(300)
 class GettingStartedTest {
+    /** A node that transfers 30 cents from Anna to Bert for each line of its input. */
+    private static final String TRANSFERS = """
+            package com.example;
+
+            import org.apache.pekko.actor.typed.ActorSystem;
+            import org.apache.pekko.actor.typed.javadsl.Behaviors;
+            import org.uitto.entity.ClusterSharding;
+            import org.uitto.entity.Entity;
+            import org.uitto.entity.transactions.Transactions;
+
+            public final class Transfers {
+                public static void main(String[] args) {
+                    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "uitto");
+                    ClusterSharding sharding = ClusterSharding.get(system);
+                    sharding.init(Entity.of(Wallet.KEY, context -> new Wallet()));
+                    var anna = sharding.entityRefFor(Wallet.KEY, "anna");
+                    var bert = sharding.entityRefFor(Wallet.KEY, "bert");
+                    for (var input = new java.util.Scanner(System.in); input.hasNextLine(); input.nextLine()) {
+                        Transactions.of(system).<Wallet.Balance>submit(tx -> {
+                            tx.write(anna, replyTo -> new Wallet.Deposit(-30, replyTo.narrow()));
+                            return tx.write(bert, replyTo -> new Wallet.Deposit(30, replyTo));
+                        }).whenComplete((balance, failure) -> System.out.println(
+                                "Transfer: " + (failure == null ? balance : failure)));
+                    }
+                }
+            }
+            """;
+
     private final Tutorial tutorial = new Tutorial();
 
     @TempDir
@@ -79,7 +107,41 @@ class GettingStartedTest {
             try {
                 assertEquals(balance, Tutorial.deposit(node, output("single"), 100));
                 assertFalse(read("single").contains("@KeepEvents"), () -> read("single"));
+                assertFalse(read("single").contains("SLF4J"), () -> read("single"));
             } finally {
+                node.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    /** The file of the deployment page replaces the tutorial's {@code application.conf}. */
+    @Tag("thorough")
+    @Test
+    void theProductionConfigurationSupportsTransactions() throws IOException, InterruptedException {
+        compile(Files.writeString(folder.resolve("Transfers.java"), TRANSFERS));
+        String shown =
+                Block.with("docs/operate/deployment.md", "cluster = \"shop\"").text();
+        List<Process> nodes = new ArrayList<>();
+        try {
+            for (String node : List.of("a", "b", "c")) {
+                String settings = shown.replaceAll("10\\.0\\.0\\.(\\d):7351", "127.0.0.1:735$1")
+                        .replace("node = a", "node = " + node)
+                        .replace("/var/lib/shop", "shop-" + node);
+                Path file = Files.writeString(folder.resolve(node + ".conf"), tutorial.withFreePorts(settings));
+                String main = node.equals("c") ? "com.example.Transfers" : "com.example.Node";
+                nodes.add(start(node, Map.of(), "-Dconfig.file=" + file, main));
+            }
+            assertEquals("The balance is 100", Tutorial.deposit(nodes.get(0), output("a"), 100));
+
+            nodes.get(2).outputWriter(UTF_8).append("\n").flush();
+
+            waitAtMost(Duration.ofMinutes(2))
+                    .timeoutMessage(() -> read("c"))
+                    .until(() -> read("c").contains("Transfer: "));
+            assertTrue(read("c").contains("Transfer: Balance[cents=30]"), () -> read("c"));
+            assertEquals("The balance is 70", Tutorial.deposit(nodes.get(1), output("b"), 0));
+        } finally {
+            for (Process node : nodes) {
                 node.destroyForcibly().waitFor();
             }
         }
@@ -109,7 +171,7 @@ class GettingStartedTest {
         }
     }
 
-    private void compile() throws IOException {
+    private void compile(Path... more) throws IOException {
         List<String> sources = tutorial.writeTo(folder).stream()
                 .map(Path::toString)
                 .filter(file -> file.endsWith(".java"))
@@ -124,6 +186,7 @@ class GettingStartedTest {
                 "-d",
                 classes().toString()));
         arguments.addAll(sources);
+        Stream.of(more).map(Path::toString).forEach(arguments::add);
         assertEquals(0, compiler.run(null, null, null, arguments.toArray(String[]::new)));
     }
 

@@ -23,6 +23,16 @@ import org.uitto.replicated.internal.effect.Decision;
  * It writes nothing. Belongs to the replica's thread.
  */
 final class IndexCheck {
+    /** The knowledge of a new leader about the stored keys. */
+    enum Result {
+        /** All are those of this process's functions. */
+        EQUAL,
+        /** Not all are compared yet, but this release has computed them, and none is known to differ. */
+        SAME_RELEASE,
+        /** Some differ, or may be those of another release. */
+        IN_DOUBT
+    }
+
     private static final int PAGE_SIZE = 200;
     private static final int MAX_BATCH_SIZE = 1_000;
 
@@ -49,9 +59,18 @@ final class IndexCheck {
     /** Null while the state is being changed. */
     private @Nullable EntityTable committed;
 
-    private @Nullable Consumer<Boolean> onResult;
+    private @Nullable Consumer<Result> onResult;
     private boolean hasStarted;
     private boolean hasDifference;
+
+    /** The last {@link #revisions} that were not empty. */
+    private List<Long> lastRevisions = List.of();
+
+    /** Whether this process has seen keys change without a command. Only a whole scan removes that doubt. */
+    private boolean hasSeenChangedKey;
+
+    /** Whether the keys of the last committed state are used before the scan has ended. */
+    private boolean isOfThisRelease;
 
     /** Whether the last page of the scan is listed, but not examined yet. */
     private boolean isFinishingScan;
@@ -64,7 +83,16 @@ final class IndexCheck {
         this.store = store;
     }
 
-    boolean isScanning() {
+    /** Returns whether this replica would refuse keys as the leader, only because its scan has not ended. */
+    boolean isAwaited() {
+        return isScanning() && !isTrusted();
+    }
+
+    private boolean isTrusted() {
+        return isOfThisRelease && !hasSeenChangedKey && !hasDifference;
+    }
+
+    private boolean isScanning() {
         return hasStarted && (nextPage != null || isFinishingScan);
     }
 
@@ -88,6 +116,7 @@ final class IndexCheck {
         revisions = List.of();
         pending.clear();
         nextPage = FIRST_PAGE;
+        hasSeenChangedKey |= hasDifference;
         hasDifference = false;
         hasStarted = false;
         isFinishingScan = false;
@@ -109,10 +138,32 @@ final class IndexCheck {
         if (!current.equals(revisions) || (nextPage == null && failures.needsScan())) {
             reset();
             revisions = current;
+            noteCorrections();
         }
+        isOfThisRelease = isOfThisRelease(table);
         hasStarted = true;
         committed = table;
         proceed();
+    }
+
+    /** A leader that corrects a finished index has other functions than its predecessor, even in one release. */
+    private void noteCorrections() {
+        for (int number = 0; number < Math.min(revisions.size(), lastRevisions.size()); number++) {
+            long before = lastRevisions.get(number);
+            long after = revisions.get(number);
+            hasSeenChangedKey |= before != after && before != NOT_CHECKED && after != NOT_CHECKED;
+        }
+        lastRevisions = revisions.isEmpty() ? lastRevisions : revisions;
+    }
+
+    /** A small type is checked so quickly that it can wait for the result. */
+    private boolean isOfThisRelease(EntityTable table) {
+        return table.count() > Indexer.MAX_AWAITED_ENTITIES
+                && declarations.identifiesCode
+                && declarations.storedIn(table).stream()
+                                .filter(each -> declarations.enforces(each) && !declarations.isUnconfirmed(each))
+                                .count()
+                        == declarations.all.size();
     }
 
     private List<Long> revisionsIn(EntityTable table) {
@@ -129,8 +180,8 @@ final class IndexCheck {
         return hasAny ? found : List.of();
     }
 
-    /** Notifies {@code listener} whether all keys are known to be equal: after the next {@link #onCommitted}, once the last changes of the former leader are compared. */
-    void onElected(Consumer<Boolean> listener) {
+    /** Passes the result to {@code listener}: after the next {@link #onCommitted}, once the last changes of the former leader are compared. */
+    void onElected(Consumer<Result> listener) {
         onResult = listener;
     }
 
@@ -143,9 +194,12 @@ final class IndexCheck {
 
     private void proceed() {
         if (onResult != null && !(isComparing() && nextPage == null && !pending.isEmpty())) {
-            Consumer<Boolean> listener = onResult;
+            Consumer<Result> listener = onResult;
             onResult = null;
-            listener.accept(isComparing() && nextPage == null);
+            listener.accept(
+                    isComparing() && nextPage == null
+                            ? Result.EQUAL
+                            : isTrusted() ? Result.SAME_RELEASE : Result.IN_DOUBT);
         }
         if (!isRunning && (isScanning() || !pending.isEmpty())) {
             isRunning = true;

@@ -38,7 +38,7 @@ final class Indexer {
     private static final int PAGE_SIZE = 200;
 
     /** Up to this many entities are indexed so quickly that commands wait, and none is rejected. */
-    private static final int MAX_AWAITED_ENTITIES = 10_000;
+    static final int MAX_AWAITED_ENTITIES = 10_000;
 
     /** For this time after an election with an unconfirmed index, a command that takes a key waits for the pass. Later ones are rejected. */
     private static final long MAX_WAIT_MILLIS = 3_000;
@@ -84,9 +84,13 @@ final class Indexer {
         this.electedMillis = declarations.context.clock().getAsLong();
     }
 
-    void onChecked(boolean areKeysEqual) {
+    void onChecked(IndexCheck.Result result) {
         awaitsCheck = false;
-        checkedRelease = areKeysEqual ? declarations.release : Constraint.NO_RELEASE;
+        if (result == IndexCheck.Result.SAME_RELEASE) {
+            isVerified = false; // Another leader may have had other settings. The pass runs while keys are taken.
+        } else {
+            checkedRelease = result == IndexCheck.Result.EQUAL ? declarations.release : Constraint.NO_RELEASE;
+        }
         isRunning = true;
         mailboxes.execute(() -> submit(List.of(), this::start));
     }

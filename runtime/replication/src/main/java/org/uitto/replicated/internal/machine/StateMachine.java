@@ -96,7 +96,7 @@ public interface StateMachine<Command, Event, State> {
      * The unique constraints of a group of entities.
      *
      * @param unenforceable those because of which this node's release would reject commands as the leader
-     * @param isChecking whether this follower is still comparing the index with its functions
+     * @param isChecking whether this follower must still compare the index with its functions before it can lead
      */
     record Constraints(List<ViewStatus> statuses, UnreadableValues unenforceable, boolean isChecking) {
         public static final Constraints NONE = new Constraints(List.of(), UnreadableValues.NONE, false);

@@ -38,12 +38,6 @@ import org.uitto.role.internal.RaftInput.StoredLog;
  * its completion is stored.
  */
 final class Purger extends AbstractBehavior<Purger.Input> {
-    /**
-     * The pause after a purge is at least this many times as long as the faster of the last two purges took. The slower one
-     * may have waited for a stalled disk or a paused process, which says nothing about the cost of the next.
-     */
-    private static final int PAUSE_FACTOR = 10;
-
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(200);
     private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
     private static final Duration REPETITION_TIMEOUT = Duration.ofSeconds(5);
@@ -79,6 +73,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private final Parts parts;
     private final Platform platform;
     private final Duration delay;
+    private final PurgePacer pacer;
 
     /** The index of the latest erasure. */
     private long erasedIndex;
@@ -101,7 +96,6 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private boolean hasCorruptLog;
     private boolean isBusy = true;
     private long workNanos;
-    private long previousWorkNanos;
     private String activity = "";
     private CompletableFuture<SnapshotOutcome> snapshot = new CompletableFuture<>();
 
@@ -112,6 +106,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
         this.parts = parts;
         this.platform = Platform.of(context.getSystem());
         this.delay = context.getSystem().settings().config().getDuration("uitto.erasure.delay");
+        this.pacer = new PurgePacer(delay);
         run(
                 List.of(
                         step("opening the log", () -> ask(parts.raft(), RaftInput.GetStoredLog::new), this::onLog),
@@ -192,9 +187,12 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private void scheduleIfDue() {
         if (!isBusy && erasedIndex > targetIndex) {
             isBusy = true;
-            activity = "waiting for further erasures (uitto.erasure.delay)";
-            Duration pause = Duration.ofNanos(PAUSE_FACTOR * Math.min(workNanos, previousWorkNanos));
-            timers.startSingleTimer(Task.class, new Task(this::purge), pause.compareTo(delay) > 0 ? pause : delay);
+            Duration wait = pacer.waitAt(platform.nanoTime());
+            activity = wait.equals(delay)
+                    ? "waiting for further erasures (uitto.erasure.delay)"
+                    : "waiting for further erasures for up to " + (wait.toSeconds() + 1)
+                            + " s, so that purges take at most 5 % of its time";
+            timers.startSingleTimer(Task.class, new Task(this::purge), wait);
         } else if (!isBusy && markLimit() < markIndex) {
             isBusy = true; // The replica has installed the snapshot of a peer that does not run a part.
             run(
@@ -221,7 +219,6 @@ final class Purger extends AbstractBehavior<Purger.Input> {
 
     private void purge() {
         targetIndex = erasedIndex;
-        previousWorkNanos = workNanos;
         workNanos = 0;
         run(
                 List.of(
@@ -243,7 +240,10 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                                 parts.feed(),
                                 done -> new HistoryPurge.Rewrite(targetIndex, done)),
                         step("compacting the journal", this::scrubJournal, done -> completedIndex = targetIndex),
-                        step("recording that the erased data is removed", this::storeMark, done -> onPurged())),
+                        step("recording that the erased data is removed", this::storeMark, done -> {
+                            pacer.onPurged(Duration.ofNanos(workNanos), platform.nanoTime());
+                            onPurged();
+                        })),
                 FIRST_RETRY_DELAY);
     }
 

@@ -16,6 +16,9 @@ import org.uitto.replicated.ErasureStatus;
 public final class Erasures {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /** A replica whose purge has waited for a stalled disk pauses this many times as long before the next one. */
+    private static final int PAUSE_FACTOR = 20;
+
     private final EntityCluster cluster;
     private final OperatorCommands commands;
 
@@ -63,11 +66,18 @@ public final class Erasures {
                 forgetLostNodes();
             }
             ErasureStatus status = cluster.join(erasure.awaitCompletion(cluster.key(), id, EntityCluster.LIMIT));
+            for (int left = PAUSE_FACTOR; left > 0 && isPausing(status); left--) {
+                status = cluster.join(erasure.awaitCompletion(cluster.key(), id, EntityCluster.LIMIT));
+            }
             cluster.require(status.isComplete(), "An erasure did not complete", id, status);
 
             cluster.workload().onErased(id, true);
         }
         requested.clear();
+    }
+
+    private static boolean isPausing(ErasureStatus status) {
+        return status.outstanding().stream().anyMatch(node -> node.reason().contains("so that purges take at most"));
     }
 
     /** An erasure waits for every node that the cluster remembers. The request is refused for the others. */

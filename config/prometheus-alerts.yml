@@ -213,6 +213,14 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} is overloaded. Commands are being rejected at {{ $labels.instance }}.
 
+      # A group runs its handlers one at a time, so more cores or nodes do not raise this limit.
+      - alert: UittoGroupBusy
+        expr: rate(uitto_group_busy_seconds_total[5m]) > 0.7 and on (cluster, node, group) uitto_group_role == 6
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The leader of group {{ $labels.group }} is busy for more than 70 % of the time.
+
       - alert: UittoClockSkew
         expr: abs(uitto_node_clock_skew_seconds) > 1
         for: 2m

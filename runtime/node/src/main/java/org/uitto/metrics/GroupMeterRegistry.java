@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.replica.BusyTimes;
 
 /**
  * The per-group meters of a node, or of a client for the groups that it has sent commands to. If there are more groups
@@ -19,6 +20,7 @@ final class GroupMeterRegistry {
     private final Meters node;
     private final boolean isClient;
     private final MetricsObserver observer;
+    private final BusyTimes busyTimes;
     private final int maxGroups;
     private final RoleGauges roles;
     private final FailedEntityMeters failedEntities;
@@ -40,10 +42,17 @@ final class GroupMeterRegistry {
      * @param isClient whether the system is a client, which has no replicas
      * @param maxGroups the maximum number of groups with their own meters
      */
-    GroupMeterRegistry(Meters node, boolean isClient, MetricsObserver observer, RoleGauges roles, int maxGroups) {
+    GroupMeterRegistry(
+            Meters node,
+            boolean isClient,
+            MetricsObserver observer,
+            BusyTimes busyTimes,
+            RoleGauges roles,
+            int maxGroups) {
         this.node = node;
         this.isClient = isClient;
         this.observer = observer;
+        this.busyTimes = busyTimes;
         this.maxGroups = maxGroups;
         this.roles = roles;
         this.failedEntities = new FailedEntityMeters(node);
@@ -77,7 +86,9 @@ final class GroupMeterRegistry {
 
     private void addMeters(ReplicaStatus status) {
         GroupId group = status.group().group();
-        measured.put(group.value(), new GroupMeters(node.with(GROUP, group.value()), observer.of(group), status));
+        measured.put(
+                group.value(),
+                new GroupMeters(node.with(GROUP, group.value()), observer.of(group), busyTimes.nanosOf(group), status));
         registerOverloadCounter(group.value());
     }
 

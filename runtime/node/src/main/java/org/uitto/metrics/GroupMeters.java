@@ -24,7 +24,7 @@ final class GroupMeters {
     private volatile ReplicaStatus status;
 
     /** Registers the meters, with the tags of {@code meters}. */
-    GroupMeters(Meters meters, GroupCounters counters, ReplicaStatus first) {
+    GroupMeters(Meters meters, GroupCounters counters, LongAdder busyNanos, ReplicaStatus first) {
         this.meters = meters;
         this.counters = counters;
         this.status = first;
@@ -63,6 +63,11 @@ final class GroupMeters {
                 counters::elections);
         meters.counter(
                 "uitto.group.entries", "Number of entries committed while the node was leader", counters::entries);
+        meters.counter(
+                "uitto.group.busy",
+                "seconds",
+                "Time for which the replica has run handlers and its own work; at most one second per second",
+                () -> busyNanos.sum() / 1e9);
         counters.enableTimer(() -> meters.timer(
                 "uitto.group.commit",
                 "Commit latency, from the append to the leader's log until the commit; reported by the leader",

@@ -71,9 +71,15 @@ final class Meters {
      *
      * @param value the count, which never decreases
      */
-    synchronized void counter(String name, String description, DoubleSupplier value) {
+    void counter(String name, String description, DoubleSupplier value) {
+        counter(name, null, description, value);
+    }
+
+    /** Registers a counter with a base unit; null for a plain count. */
+    synchronized void counter(String name, @Nullable String unit, String description, DoubleSupplier value) {
         sources.add(value);
         registered.add(FunctionCounter.builder(name, value, DoubleSupplier::getAsDouble)
+                .baseUnit(unit)
                 .description(description)
                 .tags(tags)
                 .register(registry));

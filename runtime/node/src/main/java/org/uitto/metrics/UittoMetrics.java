@@ -15,6 +15,7 @@ import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.part.TransactionCounters;
+import org.uitto.replicated.internal.replica.BusyTimes;
 
 /**
  * Publishes Uitto's metrics of an actor system as Micrometer meters: {@code UittoMetrics.bind(system, registry)}.
@@ -76,7 +77,12 @@ public final class UittoMetrics implements AutoCloseable {
                         operations,
                         node,
                         new GroupMeterRegistry(
-                                common, isClient, observer, new RoleGauges(operations.expectedVoters()), maxGroups),
+                                common,
+                                isClient,
+                                observer,
+                                BusyTimes.of(system),
+                                new RoleGauges(operations.expectedVoters()),
+                                maxGroups),
                         new TransactionMeters(common, TransactionCounters.of(system)),
                         interval,
                         () -> removed.complete(true)),

@@ -77,6 +77,8 @@ class UittoMetricsTest {
         assertTrue(of("uitto.group.elections", "one").functionCounter().count() >= 1);
         assertTrue(of("uitto.group.entries", "one").functionCounter().count() >= 2);
         assertTrue(of("uitto.group.commit", "one").timer().count() >= 1);
+        double busySeconds = of("uitto.group.busy", "one").functionCounter().count();
+        assertTrue(busySeconds > 0 && busySeconds <= node.uptime() + 1, busySeconds + " s");
         waitAtMost(Duration.ofMinutes(1))
                 .alias("the log grows")
                 .until(() -> of("uitto.group.log", "one").gauge().value() > 0);

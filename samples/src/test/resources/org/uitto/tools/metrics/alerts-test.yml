@@ -178,6 +178,23 @@ tests:
           - exp_labels: { severity: warning, cluster: one, group: g, node: a, instance: '1:1' }
             exp_annotations: { summary: 'Group g is overloaded. Commands are being rejected at 1:1.' }
 
+  - name: A busy leader, a leader with spare time, and a follower that catches up
+    interval: 15s
+    input_series:
+      - { series: 'uitto_group_busy_seconds_total{cluster="one",group="g",node="a"}', values: '0+12x100' }
+      - { series: 'uitto_group_role{cluster="one",group="g",node="a"}', values: '6x100' }
+      - { series: 'uitto_group_busy_seconds_total{cluster="one",group="h",node="a"}', values: '0+9x100' }
+      - { series: 'uitto_group_role{cluster="one",group="h",node="a"}', values: '6x100' }
+      - { series: 'uitto_group_busy_seconds_total{cluster="one",group="g",node="b"}', values: '0+15x100' }
+      - { series: 'uitto_group_role{cluster="one",group="g",node="b"}', values: '3x100' }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: UittoGroupBusy, exp_alerts: [] }
+      - eval_time: 22m
+        alertname: UittoGroupBusy
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: one, group: g, node: a }
+            exp_annotations: { summary: The leader of group g is busy for more than 70 % of the time. }
+
   - name: Three commits in five minutes, one of them slow; and a disk that is slow
     interval: 15s
     input_series:

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
@@ -108,14 +110,19 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                 getContext().getSystem().classicSystem(),
                 replica.setup.consistencyCheck().group().value(),
                 () -> replica.leader.node().equals(Optional.of(replica.setup.self())));
+        Platform platform = Platform.of(getContext().getSystem());
+        LongAdder busyNanos = BusyTimes.of(getContext().getSystem())
+                .nanosOf(replica.setup.consistencyCheck().group());
         return new Receive<>() {
             @Override
             public Behavior<ReplicaInput> receiveMessage(ReplicaInput message) throws Exception {
+                long startNanos = platform.nanoTime();
                 deadlocks.enter();
                 try {
                     return cases.receiveMessage(message);
                 } finally {
                     deadlocks.exit();
+                    busyNanos.add(platform.nanoTime() - startNanos);
                 }
             }
 

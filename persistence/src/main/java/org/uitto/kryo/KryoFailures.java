@@ -51,7 +51,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints, RegistrationTabl
                 : unwritable(type, cause);
     }
 
-    UnwritableObjectException tooLarge(RegisteredType type, SizeLimit limit, @Nullable Throwable cause) {
+    UnwritableObjectException tooLarge(RegisteredType type, SizeLimit limit, Throwable cause) {
         return unwritable(type, "it has too many bytes; " + limit.inWords(), cause);
     }
 

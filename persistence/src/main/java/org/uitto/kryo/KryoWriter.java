@@ -1,5 +1,6 @@
 package org.uitto.kryo;
 
+import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import com.esotericsoftware.kryo.io.Output;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
@@ -124,7 +125,7 @@ final class KryoWriter {
             context.limit(limit.maxBytes());
             context.write(type, object);
             if (context.output.position() > limit.maxBytes()) {
-                throw failures.tooLarge(type, limit, null);
+                throw failures.tooLarge(type, limit, new KryoBufferOverflowException(limit.inWords()));
             }
             target.writeInt(context.output.position());
             target.writeBytes(context.output.getBuffer(), 0, context.output.position());

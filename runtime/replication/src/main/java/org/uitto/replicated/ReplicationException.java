@@ -2,6 +2,7 @@ package org.uitto.replicated;
 
 import java.util.Arrays;
 import java.util.Optional;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class ReplicationException extends RuntimeException implements Cloneable {
     private static final long serialVersionUID = 1;
+
+    private int errorNumber;
 
     private ReplicationException(String message) {
         super(message, null, false, true);
@@ -31,6 +34,26 @@ public abstract sealed class ReplicationException extends RuntimeException imple
         } catch (CloneNotSupportedException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /**
+     * Returns the number of the internal error code; 0 if there is none. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public final int errorNumber() {
+        return errorNumber;
+    }
+
+    /**
+     * Sets {@link #errorNumber}, before the exception is thrown. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public final void setErrorNumber(int number) {
+        errorNumber = number;
     }
 
     /** Returns whether the command had no effect and never will, so that it is safe to retry. */

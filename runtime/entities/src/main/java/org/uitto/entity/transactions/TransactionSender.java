@@ -30,10 +30,13 @@ import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.transactions.LogRoutes.Route;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -223,12 +226,13 @@ final class TransactionSender {
 
     private static IllegalStateException outsideOfLog(
             EntityTypeKey<?> type, Route route, EntityTypeKey<?> first, @Nullable String logOfFirst) {
-        return new IllegalStateException(
+        return new RejectionException(new Rejection(
+                ErrorCode.OUTSIDE_SHARED_LOG,
                 "The transaction had no effect, because its entity types must be in one shared log, but " + type.name()
                         + route.log().map(log -> " is in " + log).orElse(" has its own group")
                         + (logOfFirst == null ? "" : ", and " + first.name() + " is in " + logOfFirst)
                         + ". Set uitto.entities.shared-log before a type is created, or move it with \"uitto move "
-                        + type.name() + " --to LOG\"; see docs/guide/transactions.md.");
+                        + type.name() + " --to LOG\"; see docs/guide/transactions.md."));
     }
 
     private void ask(String log, List<InPart> steps, Request request, CompletableFuture<TransactionOutcome> result) {

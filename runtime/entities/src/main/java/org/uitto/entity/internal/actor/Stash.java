@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.machine.TemporaryRejectionException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /** The stashed commands of one activation, in the order of Pekko Persistence. Not thread-safe. */
 public final class Stash<T> {
@@ -25,8 +26,10 @@ public final class Stash<T> {
     /** Likewise for a stash with {@code count} items. */
     public static void requireRoom(long count, Optional<Integer> capacity, ActorSystem<?> system) {
         if (count >= capacity.orElseGet(() -> system.settings().config().getInt(CAPACITY))) {
-            throw new TemporaryRejectionException("The entity's stash is full with " + count
-                    + " commands. Retry later, or raise stashCapacity() or " + CAPACITY + ".");
+            throw new TemporaryRejectionException(
+                    ErrorCode.STASH_FULL,
+                    "The entity's stash is full with " + count + " commands. Retry later, or raise stashCapacity() or "
+                            + CAPACITY + ".");
         }
     }
 

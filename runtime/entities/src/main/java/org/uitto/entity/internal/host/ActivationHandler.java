@@ -448,7 +448,7 @@ final class ActivationHandler<Command> {
         } else if (command.message() instanceof Resolved own
                 && (reason.code() == ErrorCode.MEMORY_LIMIT
                         || reason.code() == ErrorCode.OUTBOX_FULL
-                        || reason.code() == ErrorCode.UNIQUE_UNAVAILABLE)) {
+                        || reason.code().is(ErrorCode.UNIQUE_UNAVAILABLE))) {
             activation.delayed.addFirst(own);
             activations.pause(activation);
         } else {

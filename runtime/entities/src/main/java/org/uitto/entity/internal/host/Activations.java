@@ -38,14 +38,17 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.messaging.StashedAsks;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 
 /** Starts and stops the entities of one group during one term of leadership. Not thread-safe. */
 final class Activations<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(Activations.class);
 
-    static final Rejection STOPPED = Rejection.of("The entity has stopped while the command was stashed");
-    static final Rejection DELETED = Rejection.of("The entity was deleted while the command was stashed");
+    static final Rejection STOPPED =
+            new Rejection(ErrorCode.STASH_DROPPED, "The entity has stopped while the command was stashed");
+    static final Rejection DELETED =
+            new Rejection(ErrorCode.STASH_DROPPED, "The entity was deleted while the command was stashed");
 
     /** Remembered entities are started in steps, between which the commands of clients are handled. */
     private static final int STARTS_PER_STEP = 100;

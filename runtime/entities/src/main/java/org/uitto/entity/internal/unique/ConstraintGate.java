@@ -14,6 +14,7 @@ import org.uitto.entity.Unique;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 
 /**
@@ -96,8 +97,8 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
                     } else {
                         CompletionStage<?> remedy =
                                 reply.needsOtherLeader() ? takeLeadership(reply.problem()) : completedFuture(false);
-                        remedy.whenComplete(
-                                (done, ignored) -> retry(new ReplicationException.UniqueUnavailable(reply.problem())));
+                        remedy.whenComplete((done, ignored) -> retry(ErrorCode.UNIQUE_UNDECLARED.attachTo(
+                                new ReplicationException.UniqueUnavailable(reply.problem()))));
                     }
                 });
     }

@@ -17,6 +17,7 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 
 /** Enforces the unique constraints of one replica; see {@code docs/internals/mechanisms/unique-keys.md}. Not thread-safe. */
@@ -136,8 +137,11 @@ public final class UniqueKeys {
     private void requireDeclared(List<Constraint> constraints) {
         for (Constraint each : constraints) {
             if (declarations.lacks(each)) {
-                throw new RejectionException(
-                        declarations.unavailable(each.name(), each.version(), declarations.undeclared(each)));
+                throw new RejectionException(new Rejection(
+                        ErrorCode.UNIQUE_UNDECLARED,
+                        declarations
+                                .unavailable(each.name(), each.version(), declarations.undeclared(each))
+                                .message()));
             }
         }
     }

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.codec;
 
 import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import com.esotericsoftware.kryo.io.Output;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.failure.internal.ExceptionCauses;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
@@ -41,6 +43,8 @@ import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.part.Blank;
 import org.uitto.replicated.internal.part.Compound;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * Serializes application values with the serializer that Pekko has for them. Layout: serializer id (4 bytes), manifest,
@@ -130,12 +134,32 @@ public final class ValueCodec {
         /** The message may quote an exception of the application, and must fit into a reply. */
         private static final int MAX_MESSAGE_CHARS = 8_000;
 
+        private final ErrorCode code;
+
         public CodecException(String message) {
+            this(ErrorCode.NOT_SERIALIZABLE, message);
+        }
+
+        public CodecException(ErrorCode code, String message) {
             super(shortened(message));
+            this.code = code;
         }
 
         public CodecException(String message, Throwable cause) {
             super(shortened(message), cause);
+            this.code = ExceptionCauses.first(KryoBufferOverflowException.class, cause)
+                            .isPresent()
+                    ? ErrorCode.TOO_LARGE
+                    : ErrorCode.NOT_SERIALIZABLE;
+        }
+
+        public ErrorCode code() {
+            return code;
+        }
+
+        /** Returns the rejection of a command that has this value. */
+        public Rejection rejection() {
+            return new Rejection(code, String.valueOf(getMessage()));
         }
 
         private static String shortened(String message) {

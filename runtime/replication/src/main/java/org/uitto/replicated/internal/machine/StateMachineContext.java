@@ -15,6 +15,7 @@ import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.codec.CommandFieldCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.protocol.DeadlockDetector;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
  * The services that a replica provides to its {@link StateMachine}.
@@ -61,6 +62,7 @@ public record StateMachineContext(
     public TemporaryRejectionException incompleteState(String subject) {
         onIncompleteState.run();
         return new TemporaryRejectionException(
+                ErrorCode.INCOMPLETE_STATE,
                 subject
                         + " was not changed, because that could lose values: the leader's release lacks a stored field, which its log names, or its state has diverged."
                         + " During a rolling update, retry the command. Otherwise deploy a release that has the field, or declares it as @Removed; see docs/reference/releases.md.");
@@ -69,7 +71,8 @@ public record StateMachineContext(
     /** Returns the rejection of a write to {@code subject} that {@link OverwriteCheck#refusalOfWrite} refuses. */
     public TemporaryRejectionException outdatedVersion(String subject, String refusal) {
         onIncompleteState.run();
-        return new TemporaryRejectionException(subject + " was not changed, because " + refusal);
+        return new TemporaryRejectionException(
+                ErrorCode.OUTDATED_VERSION, subject + " was not changed, because " + refusal);
     }
 
     /** Reads a stored command in order to handle it. Also fails if that would violate {@code RequiresAllFields}. */

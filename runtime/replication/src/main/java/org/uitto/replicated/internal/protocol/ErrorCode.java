@@ -2,6 +2,8 @@ package org.uitto.replicated.internal.protocol;
 
 import java.util.Arrays;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.ReplicationException;
 
 /**
  * The cause of a failure. It only refines a {@link ProxyInput.Failure}, which alone says whether the command can take
@@ -23,7 +25,7 @@ public enum ErrorCode {
     /** The command with this idempotency key has taken effect, and has no stored reply. */
     ALREADY_HANDLED(9),
     /** The idempotency key was used, and it is unknown whether this command has taken effect. Uitto 0.4 reads it as {@link #ALREADY_HANDLED}. */
-    KEY_OUTCOME_UNKNOWN(10),
+    KEY_OUTCOME_UNKNOWN(10, ALREADY_HANDLED),
 
     /** The replica is building the view. Another may serve the read. */
     VIEW_BUILDING(20),
@@ -36,10 +38,39 @@ public enum ErrorCode {
 
     /** The view's function has changed without a new version, so another replica may have other rows than the caller expects. */
     VIEW_CHANGED(23),
+    /** The replica has disabled the view, because its function has failed. */
+    VIEW_DISABLED(70, VIEW_UNAVAILABLE),
     /** Another entity has the key; see {@link Rejection#duplicateKey}. */
     DUPLICATE_KEY(30),
     /** A unique constraint cannot be checked at present. */
     UNIQUE_UNAVAILABLE(31),
+    /** The leader's release does not declare a constraint that the group or the sender has. */
+    UNIQUE_UNDECLARED(71, UNIQUE_UNAVAILABLE),
+
+    /** A handler of the application has thrown. */
+    HANDLER_FAILED(72),
+    /** A command, its events or its reply exceed a size limit. */
+    TOO_LARGE(73),
+    /** A value cannot be serialized or deserialized. */
+    NOT_SERIALIZABLE(74),
+    /** The entity's stash is full. */
+    STASH_FULL(75),
+    /** The entity has stopped, or was deleted, while the command was stashed. */
+    STASH_DROPPED(76),
+    /** The leader lacks a part of the state that the command would replace. */
+    INCOMPLETE_STATE(77),
+    /** The command would overwrite values of a higher {@code @SchemaVersion}. */
+    OUTDATED_VERSION(78),
+    /** The read token is not from the current history of the log. */
+    FOREIGN_TOKEN(79),
+    /** The proxy's session has ended while the command was in flight. */
+    SESSION_EXPIRED(80),
+    /** The entity types of a transaction are not in one shared log. */
+    OUTSIDE_SHARED_LOG(81),
+    /** An entity has stashed a write of a transaction. */
+    STEP_STASHED(82),
+    /** A write of a transaction follows one to the same entity that must be committed first. */
+    STEP_AFTER_BARRIER(83),
 
     /** The replica does not run this part of its shared log at present. Another may serve the read. */
     PART_UNAVAILABLE(40),
@@ -54,8 +85,34 @@ public enum ErrorCode {
 
     private final int number;
 
+    /** The code that this one refines, and that a release without this one reads instead. */
+    private final @Nullable ErrorCode general;
+
     ErrorCode(int number) {
+        this(number, null);
+    }
+
+    ErrorCode(int number, @Nullable ErrorCode general) {
         this.number = number;
+        this.general = general;
+    }
+
+    /** Returns whether this is {@code code}, or refines it. */
+    public boolean is(ErrorCode code) {
+        return this == code || general == code;
+    }
+
+    /** Sets this as the code of a new exception, and returns that. */
+    public <Failure extends ReplicationException> Failure attachTo(Failure failure) {
+        failure.setErrorNumber(number);
+        return failure;
+    }
+
+    /** Returns the code with which a call has failed; {@link #NONE} if it has none. */
+    public static ErrorCode of(Throwable failure) {
+        return failure instanceof ReplicationException known
+                ? withNumber(known.errorNumber()).orElse(OTHER)
+                : NONE;
     }
 
     public boolean isOfUnavailablePart() {
@@ -64,8 +121,8 @@ public enum ErrorCode {
 
     /** Returns the fields of a failure with this code. */
     public TaggedFields toFields() {
-        return this == KEY_OUTCOME_UNKNOWN
-                ? ALREADY_HANDLED.toFields().addNumber(REFINED_TAG, number)
+        return general != null
+                ? general.toFields().addNumber(REFINED_TAG, number)
                 : new TaggedFields().addNumber(TAG, number);
     }
 
@@ -75,9 +132,10 @@ public enum ErrorCode {
     }
 
     private static Optional<ErrorCode> in(TaggedFields fields, int tag) {
-        return fields.number(tag)
-                .flatMap(wanted -> Arrays.stream(values())
-                        .filter(code -> code.number == wanted)
-                        .findFirst());
+        return fields.number(tag).flatMap(ErrorCode::withNumber);
+    }
+
+    private static Optional<ErrorCode> withNumber(long number) {
+        return Arrays.stream(values()).filter(code -> code.number == number).findFirst();
     }
 }

@@ -21,6 +21,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
@@ -199,7 +200,8 @@ public final class CommandPacker {
         codec.appendCommand(toSend(command.command()), buffer, home, maxSize);
         int lengthBytes = buffer.position() - start;
         if (lengthBytes > maxSize.maxBytes()) {
-            throw new CodecException("The command has " + lengthBytes + " bytes; " + maxSize.inWords());
+            throw new CodecException(
+                    ErrorCode.TOO_LARGE, "The command has " + lengthBytes + " bytes; " + maxSize.inWords());
         }
     }
 

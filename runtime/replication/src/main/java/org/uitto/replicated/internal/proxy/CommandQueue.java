@@ -443,9 +443,10 @@ final class CommandQueue {
 
     private void failSessionLost(PendingCommand command) {
         command.replyHandler()
-                .failed(new ReplicationException.UnknownOutcome("The session of this proxy with " + group
-                        + " expired or was evicted while the command was in flight"
-                        + " (uitto.sessions.expire-after, uitto.sessions.max-count)"));
+                .failed(ErrorCode.SESSION_EXPIRED.attachTo(
+                        new ReplicationException.UnknownOutcome("The session of this proxy with " + group
+                                + " expired or was evicted while the command was in flight"
+                                + " (uitto.sessions.expire-after, uitto.sessions.max-count)")));
     }
 
     /** Handles a report that {@code term} has no leader that serves, as when the leader still waits for its state. */

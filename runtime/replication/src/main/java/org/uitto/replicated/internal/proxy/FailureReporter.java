@@ -27,11 +27,17 @@ final class FailureReporter {
     void failUnreadableReply(PendingCommand command, CodecException reason) {
         context.getLog().error("Cannot deserialize a reply from {}", setup.group(), reason);
         command.replyHandler()
-                .failed(new ReplicationException.UnknownOutcome(
-                        "The command was handled, but its reply cannot be deserialized here: " + reason.getMessage()));
+                .failed(reason.code()
+                        .attachTo(new ReplicationException.UnknownOutcome(
+                                "The command was handled, but its reply cannot be deserialized here: "
+                                        + reason.getMessage())));
     }
 
     static ReplicationException rejection(Failed failed) {
+        return failed.code().attachTo(exceptionFor(failed));
+    }
+
+    private static ReplicationException exceptionFor(Failed failed) {
         return switch (failed.code()) {
             case SLICES_MOVED -> new ReplicationException.SlicesMoved(failed.message());
             case OUTBOX_FULL -> new ReplicationException.OutboxFull(failed.message());
@@ -39,13 +45,13 @@ final class FailureReporter {
             case KEY_REUSED -> new ReplicationException.IdempotencyKeyReused(failed.message());
             case ALREADY_HANDLED -> new ReplicationException.AlreadyHandled(failed.message());
             case KEY_OUTCOME_UNKNOWN -> new ReplicationException.UnknownOutcome(failed.message());
-            case VIEW_BUILDING, VIEW_UNAVAILABLE, VIEW_NEEDS_UPGRADE, VIEW_CHANGED ->
+            case VIEW_BUILDING, VIEW_UNAVAILABLE, VIEW_DISABLED, VIEW_NEEDS_UPGRADE, VIEW_CHANGED ->
                 new ReplicationException.ViewUnavailable(failed.message(), failed.code() == ErrorCode.VIEW_BUILDING);
             case DUPLICATE_KEY ->
                 new ReplicationException.DuplicateKey(failed.message(), Rejection.constraintIn(failed.message()));
-            case UNIQUE_UNAVAILABLE -> new ReplicationException.UniqueUnavailable(failed.message());
+            case UNIQUE_UNAVAILABLE, UNIQUE_UNDECLARED -> new ReplicationException.UniqueUnavailable(failed.message());
             case PART_UNAVAILABLE, PART_STARTING -> new ReplicationException.NotLeader(failed.message());
-            case NONE, OTHER -> new ReplicationException.Rejected(failed.message());
+            default -> new ReplicationException.Rejected(failed.message());
         };
     }
 
@@ -59,7 +65,7 @@ final class FailureReporter {
             return;
         }
         rejections.logRejection(command.command(), "for " + setup.group() + " cannot be sent", reason);
-        command.replyHandler().failed(new ReplicationException.Rejected(String.valueOf(reason.getMessage())));
+        command.replyHandler().failed(rejection(reason.rejection().toResult(0, 0)));
     }
 
     void failReplyLost(PendingCommand command) {

@@ -38,7 +38,7 @@ record ReadResultHandler(ReadQueue reads, ReadTokens tokens, LeaderFinder leader
                             failed.message())); // Safe even after retries, because a read has no effect.
         } else if (result instanceof Failed failed
                 && (failed.code() == ErrorCode.VIEW_BUILDING
-                        || failed.code() == ErrorCode.VIEW_UNAVAILABLE
+                        || failed.code().is(ErrorCode.VIEW_UNAVAILABLE)
                         || failed.code().isOfUnavailablePart())) {
             reads.retryElsewhere(read, failed, appliedIndex).ifPresent(last -> finalResults.accept(read, last));
         } else {
@@ -50,7 +50,7 @@ record ReadResultHandler(ReadQueue reads, ReadTokens tokens, LeaderFinder leader
     void rejectRefusedTokens() {
         reads.takeWaitingIf(read -> tokens.refusalOf(read).isPresent())
                 .forEach(read -> read.replyHandler()
-                        .failed(new ReplicationException.Rejected(
-                                tokens.refusalOf(read).orElseThrow())));
+                        .failed(ErrorCode.FOREIGN_TOKEN.attachTo(new ReplicationException.Rejected(
+                                tokens.refusalOf(read).orElseThrow()))));
     }
 }

@@ -24,6 +24,7 @@ import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.part.TransactionOutcome.NoReply;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
@@ -167,8 +168,14 @@ final class TransactionHandler {
     }
 
     private static RejectionException rejection(InPart step, String problem) {
-        return new RejectionException(Rejection.of("The transaction had no effect, because its "
-                + step.message().getClass().getName() + " for " + step.key() + " " + problem.strip()));
+        return rejection(ErrorCode.OTHER, step, problem);
+    }
+
+    private static RejectionException rejection(ErrorCode code, InPart step, String problem) {
+        return new RejectionException(new Rejection(
+                code,
+                "The transaction had no effect, because its "
+                        + step.message().getClass().getName() + " for " + step.key() + " " + problem.strip()));
     }
 
     /** The writes of one request. */
@@ -243,6 +250,7 @@ final class TransactionHandler {
         private boolean write(InPart step) {
             if (withBarrier != null && withBarrier.contains(step.key())) {
                 throw rejection(
+                        ErrorCode.STEP_AFTER_BARRIER,
                         step,
                         "follows another write to that entity, which has side effects or an actor, and must commit each command before the next. Combine the two commands.");
             }
@@ -257,6 +265,7 @@ final class TransactionHandler {
             String unhandled = own.unhandledReason();
             if (unhandled == null && !own.isConsumed()) {
                 throw rejection(
+                        ErrorCode.STEP_STASHED,
                         step,
                         "was stashed, which a step cannot be. Reply with an error instead, or send the command with thenSend.");
             } else if (unhandled != null && verdict == null) {

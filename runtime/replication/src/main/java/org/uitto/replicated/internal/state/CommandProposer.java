@@ -150,11 +150,11 @@ final class CommandProposer<Command, Event, State> {
         } catch (PrerequisiteException e) {
             return postpone(queued, e.prerequisite());
         } catch (TemporaryRejectionException e) {
-            reject(queued, Rejection.of(String.valueOf(e.getMessage())), true);
+            reject(queued, e.rejection(), true);
             return true;
         } catch (RejectionException e) {
             // Only its handler can show that a command needs the index. The leader retries its own commands anyway.
-            boolean needsIndex = e.rejection().code() == ErrorCode.UNIQUE_UNAVAILABLE;
+            boolean needsIndex = e.rejection().code().is(ErrorCode.UNIQUE_UNAVAILABLE);
             if (!needsIndex || session == null || !postpone(queued)) {
                 reject(queued, e.rejection(), needsIndex || e.rejection().code().isOfUnavailablePart());
             }
@@ -171,11 +171,14 @@ final class CommandProposer<Command, Event, State> {
             rejection = new Rejection(ErrorCode.OUTBOX_FULL, String.valueOf(e.getMessage()));
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             rejections.logRejection(command, "cannot be replicated", e);
-            rejection = Rejection.of(String.valueOf(e.getMessage()));
+            rejection = e instanceof CodecException codec
+                    ? codec.rejection()
+                    : new Rejection(ErrorCode.NOT_SERIALIZABLE, String.valueOf(e.getMessage()));
         } catch (Throwable thrown) { // Crashing would not help, because the next leader would get the same command.
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             rejections.logRejection(command, "was not handled: its handler failed", e);
-            rejection = Rejection.of("Its handler failed: " + ApplicationExceptionPolicy.describe(e));
+            rejection = new Rejection(
+                    ErrorCode.HANDLER_FAILED, "Its handler failed: " + ApplicationExceptionPolicy.describe(e));
         } finally {
             slowHandlers.check("the command or event handler of", entities.messageOf(command), entityId);
         }
@@ -386,8 +389,10 @@ final class CommandProposer<Command, Event, State> {
         if (entries.lengthBytes() > limit.maxBytes()) {
             reject(
                     queued,
-                    Rejection.of("Its events and its reply have " + entries.lengthBytes() + " bytes or more; "
-                            + limit.inWords()));
+                    new Rejection(
+                            ErrorCode.TOO_LARGE,
+                            "Its events and its reply have " + entries.lengthBytes() + " bytes or more; "
+                                    + limit.inWords()));
             return true;
         }
         machine.onNotice(decision.state(), new ReplicaNotice.Proposed(decision));

@@ -8,6 +8,7 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.compatibility.OlderPeers;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
@@ -68,7 +69,8 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
         SizeLimit limit = acceptsChunks ? chunkedLimit(replyLimit) : replyLimit;
         byte[] value = codec.writeReply(message, limit);
         if (value.length > limit.maxBytes()) {
-            throw new CodecException("Its reply has " + value.length + " bytes; " + limit.inWords());
+            throw new CodecException(
+                    ErrorCode.TOO_LARGE, "Its reply has " + value.length + " bytes; " + limit.inWords());
         }
         return ByteString.fromArrayUnsafe(value);
     }

@@ -27,6 +27,7 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.behavior.HeldReplies;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import org.uitto.testkit.SimulatedNode;
 import org.uitto.testkit.World;
@@ -388,11 +389,11 @@ public final class CommandInvariants {
                 onNoReply();
             } else if (failure instanceof ReplicationException.NotLeader
                     || failure instanceof ReplicationException.UnknownOutcome) {
-                String reason = String.valueOf(failure.getMessage());
+                ErrorCode code = ErrorCode.of(failure);
                 require(
                         isOlderThan(giveUpAfter, sender.id())
-                                || reason.contains("uitto.sessions.expire-after")
-                                || reason.contains("cannot be deserialized"),
+                                || code == ErrorCode.SESSION_EXPIRED
+                                || code == ErrorCode.NOT_SERIALIZABLE,
                         "A command failed without a cause",
                         this,
                         failure);

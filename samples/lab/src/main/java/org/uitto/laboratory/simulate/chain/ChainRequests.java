@@ -18,6 +18,7 @@ import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.invariants.CommandInvariants;
@@ -213,7 +214,7 @@ final class ChainRequests {
                                 || failure instanceof ReplicationException.UnknownOutcome;
                         boolean hasSessionExpired =
                                 cluster.setup().sessionExpiry().compareTo(TIMEOUT) < 0
-                                        && String.valueOf(failure.getMessage()).contains("uitto.sessions.expire-after");
+                                        && ErrorCode.of(failure) == ErrorCode.SESSION_EXPIRED;
                         cluster.require(
                                 (isUnavailable && mayFail) || hasSessionExpired,
                                 "A request failed",

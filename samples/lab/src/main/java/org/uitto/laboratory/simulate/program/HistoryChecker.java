@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.pekko.pattern.StatusReply;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
@@ -27,6 +26,7 @@ import org.uitto.laboratory.simulate.program.Values.Entry;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
  * Compares a finished run with the {@link ReferenceModel}. The event stream supplies only the order in which each entity handled its commands. The model
@@ -97,7 +97,8 @@ final class HistoryChecker {
                     channel);
         }
         for (Request request : requests) {
-            request.failures.forEach(failure -> require(isAllowed(request, failure), "A command failed", request));
+            request.failures.forEach(failure ->
+                    require(isAllowed(request, failure), "A command failed", request, ErrorCode.of(failure)));
             if (!mayBeGone(request)) {
                 checkOutcome(request);
             }
@@ -303,34 +304,20 @@ final class HistoryChecker {
             return kind == Kind.SEND;
         } else if (failure instanceof ReplicationException.DuplicateKey) {
             return kind == Kind.ADD && program.has(Feature.UNIQUE);
-        } else if (failure instanceof ReplicationException.UniqueUnavailable) {
-            return program.has(Operation.UPDATE)
-                    && Stream.of("--allow-removal", "declared by the sender")
-                            .anyMatch(String.valueOf(failure.getMessage())::contains);
-        }
-        boolean isStashFull = program.has(Feature.STASH)
-                && String.valueOf(failure.getMessage()).contains("stash is full");
-        if (isStashFull || failure instanceof ReplicationException.Rejected) {
-            return isStashFull
-                    || kind == Kind.FAIL
-                    || breaksView(request)
-                    || (request.mayMeetOlderRelease
-                            && String.valueOf(failure.getMessage()).contains("could lose values"))
-                    || isWriteOfOlderVersion(program, failure)
-                    || (request.mayMeetRemovedField
-                            && String.valueOf(failure.getMessage()).contains("A release has removed"))
-                    || mayDropStash(request);
+        } else if (failure instanceof ReplicationException.Rejected) {
+            return switch (ErrorCode.of(failure)) {
+                case HANDLER_FAILED -> kind == Kind.FAIL || breaksView(request);
+                case UNIQUE_UNDECLARED -> program.has(Operation.UPDATE);
+                case STASH_FULL -> program.has(Feature.STASH);
+                case STASH_DROPPED -> mayDropStash(request);
+                case INCOMPLETE_STATE -> request.mayMeetOlderRelease;
+                case OUTDATED_VERSION -> program.mayWriteOlderVersion();
+                case NOT_SERIALIZABLE -> request.mayMeetRemovedField;
+                default -> false;
+            };
         }
         boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;
         return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
-    }
-
-    /** Returns whether {@code failure} rejects a durable state of an older {@code @SchemaVersion}, and the program can have one. */
-    static boolean isWriteOfOlderVersion(Program program, Throwable failure) {
-        return program.has(Operation.UPDATE)
-                && program.style() == Program.Style.DURABLE_STATE
-                && program.has(Feature.DECLARED_VERSIONS)
-                && String.valueOf(failure.getMessage()).contains("could overwrite values of version 2");
     }
 
     private static boolean breaksView(Request request) {

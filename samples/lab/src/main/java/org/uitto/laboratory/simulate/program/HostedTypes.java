@@ -22,6 +22,9 @@ final class HostedTypes {
     /** It comes with the shared log, and keeps no events. */
     final AddedType meter;
 
+    /** It is hosted if {@link Cart} starts in the shared log. */
+    final RecordType records;
+
     private final EntityCluster cluster;
     private final SeededRandom random;
     private final boolean hasSharedLog;
@@ -38,6 +41,7 @@ final class HostedTypes {
         this.tally = new AddedType(
                 cluster, "Tally", true, release -> release.has(Edit.ADD_TYPE) && !release.has(Edit.REMOVE_TYPE));
         this.meter = new AddedType(cluster, "Meter", false, release -> release.has(Edit.ADD_SHARED_LOG));
+        this.records = new RecordType(cluster);
         this.hasSharedLog = cluster.setup().sharing() != Sharing.NONE;
         this.lateChance = hasSharedLog && random.chance(0.5) ? 0.3 : 0;
     }
@@ -47,6 +51,9 @@ final class HostedTypes {
     }
 
     SimulatedEntityType<?> on(EntityProcess process, EntityTypeKey<?> key) {
+        if (key.equals(RecordType.KEY)) {
+            return records.on(process.process());
+        }
         return added().stream()
                 .filter(type -> type.key.name().equals(key.name()))
                 .findFirst()
@@ -67,6 +74,9 @@ final class HostedTypes {
                 .filter(type -> type.isIn(process))
                 .forEach(type ->
                         types.add(hasSharedLog ? random.below(types.size() + 1) : types.size(), type.on(process)));
+        if (cluster.setup().isShared()) {
+            types.add(random.below(types.size() + 1), records.on(process));
+        }
         for (SimulatedEntityType<?> type : types) {
             if (mayBeLate
                     && action != OperatorAction.FIRST_MEMBERS_RETURN
@@ -114,6 +124,9 @@ final class HostedTypes {
                 .filter(AddedType::isDeployed)
                 .forEach(type -> cluster.retry(
                         "The entity type " + type.key.name() + " is unavailable", () -> type.increment(sender())));
+        if (cluster.setup().isShared()) {
+            var unused = records.get(RecordType.IDS.get(0));
+        }
     }
 
     private SimulatedProcess sender() {

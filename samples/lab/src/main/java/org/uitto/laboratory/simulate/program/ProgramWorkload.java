@@ -350,8 +350,10 @@ public final class ProgramWorkload implements Workload {
         views.models = history.models;
         history.check(events, states);
         if (cluster.setup().isShared()) {
-            transactions.calls.forEach(
-                    new TransactionChecker(program, cluster, history, stream, erasedNanos, undoneNanos)::check);
+            RecordModel records = new RecordModel(transactions.calls, types.records.stream());
+            records.checkFinalStates(types.records::get);
+            transactions.calls.forEach(new TransactionChecker(
+                    program, cluster, history, stream, records, erasedNanos, undoneNanos)::check);
             if (cluster.checksLogs()) {
                 erasures.check(stream, history);
             }

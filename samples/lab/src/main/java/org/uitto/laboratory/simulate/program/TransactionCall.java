@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.simulate.program.CartView.Row;
+import org.uitto.laboratory.simulate.program.RecordType.Step;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.machine.RejectionException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /** A generated transaction, with what its caller has learned. Each of its writes to a {@link Cart} is an ordinary {@link Request}. */
 final class TransactionCall {
     /** A query for the first rows of one bucket. */
     record Query(CartView view, long bucket, int limit) {}
 
-    /** The reads of one complete run of its function. */
-    record Observation(Map<String, View> states, List<Row> rows) {}
+    /** The reads of one complete run of its function, and the results of its steps on records. */
+    record Observation(Map<String, View> states, List<Row> rows, List<Object> ofRecords) {}
 
     final long id;
     final long sentNanos;
@@ -23,6 +26,12 @@ final class TransactionCall {
 
     /** The other types, whose counters it increments before or between its writes. */
     final List<AddedType> counters = new ArrayList<>();
+
+    /** Its steps on records before the writes to carts. */
+    final List<Step> recordReads = new ArrayList<>();
+
+    /** Its steps on records after the writes to carts. The first always stores a record. */
+    final List<Step> recordWrites = new ArrayList<>();
 
     final List<Observation> observations = new ArrayList<>();
 
@@ -67,8 +76,7 @@ final class TransactionCall {
     }
 
     static boolean isOutsideLog(Throwable failure) {
-        return failure instanceof IllegalStateException
-                && String.valueOf(failure.getMessage()).contains("must be in one shared log");
+        return failure instanceof RejectionException known && known.rejection().code() == ErrorCode.OUTSIDE_SHARED_LOG;
     }
 
     @Override
@@ -78,6 +86,6 @@ final class TransactionCall {
                 + writes.stream()
                         .map(write -> write.action.kind() + " " + write.action.id() + " for " + write.entityId)
                         .toList()
-                + ", results " + results + ", failures " + failures;
+                + ", records " + recordReads + recordWrites + ", results " + results + ", failures " + failures;
     }
 }

@@ -2,6 +2,7 @@ package org.uitto.laboratory.simulate.program;
 
 import static org.uitto.laboratory.simulate.program.HistoryChecker.require;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +19,13 @@ import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.program.CartView.Row;
 import org.uitto.laboratory.simulate.program.Program.Feature;
+import org.uitto.laboratory.simulate.program.RecordType.Item;
 import org.uitto.laboratory.simulate.program.TransactionCall.Observation;
 import org.uitto.laboratory.simulate.program.TransactionCall.Query;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
  * Checks that the transactions of a run are strictly serializable. The {@link HistoryChecker} has accepted each write as a command, and the offsets of
@@ -30,8 +33,15 @@ import org.uitto.replicated.ReplicationException;
  * One without writes must have seen the model at one entry between its start and its end.
  */
 final class TransactionChecker {
+    /** The model between two log entries. */
+    private record Moment(Map<String, View> carts, Map<String, Item> records) {}
+
     private final Program program;
     private final EntityCluster cluster;
+    private final RecordModel records;
+
+    /** Whether a move has given carts offsets that are not indexes of the shared log. */
+    private final boolean isMoved;
 
     private final Map<String, Long> erasedNanos;
     private final long undoneNanos;
@@ -47,10 +57,13 @@ final class TransactionChecker {
             EntityCluster cluster,
             HistoryChecker history,
             List<EventEnvelope<EntityEvent>> stream,
+            RecordModel records,
             Map<String, Long> erasedNanos,
             long undoneNanos) {
         this.program = program;
         this.cluster = cluster;
+        this.records = records;
+        this.isMoved = stream.stream().anyMatch(envelope -> groupOf(envelope.offset()) > 0);
 
         this.erasedNanos = erasedNanos;
         this.undoneNanos = undoneNanos;
@@ -66,33 +79,35 @@ final class TransactionChecker {
     }
 
     void check(TransactionCall call) {
-        call.failures.forEach(failure -> require(isAllowed(call, failure), "A transaction failed", call));
+        call.failures.forEach(
+                failure -> require(isAllowed(call, failure), "A transaction failed", call, ErrorCode.of(failure)));
         boolean mayBeUndone = call.sentNanos <= undoneNanos;
         require(mayBeUndone || call.results.stream().distinct().count() <= 1, "A repeat has another result", call);
         List<EventOffset> own = call.writes.stream()
                 .filter(offsets::containsKey)
                 .map(offsets::get)
                 .toList();
-        if (!own.isEmpty()) {
-            long index = own.get(0).index();
-            checkAtomicity(call, own, index);
-            require(index > firstIndexOf(call), "A transaction precedes a command that had ended before it", call);
-            checkReads(call, List.of(states.lowerEntry(index).getValue()), mayBeUndone);
+        Long recordIndex = records.indexes.get(call);
+        if (!own.isEmpty() || recordIndex != null) {
+            long logIndex = recordIndex != null ? recordIndex : logIndexOf(own.get(0));
+            checkAtomicity(call, own, logIndex);
+            checkReads(call, momentsBefore(call, own, logIndex), mayBeUndone);
             cluster.count(call.isRun ? "TRANSACTION: RUN" : "TRANSACTION: SUBMIT");
+        } else if (!call.recordWrites.isEmpty()) {
+            require(mayBeUndone || call.results.isEmpty(), "A confirmed transaction has no effect", call);
         } else if (call.writes.isEmpty() && !mayBeUndone && hasCheckedReads(call)) {
-            long firstIndex = firstIndexOf(call);
-            checkReads(
-                    call,
-                    List.copyOf(states.subMap(firstIndex, true, endIndexOf(call), false)
-                            .values()),
-                    false);
+            checkReads(call, momentsDuring(call), false);
             cluster.count("TRANSACTION: READ ONLY");
         }
         if (call.observations.size() > call.callCount) {
             cluster.count("TRANSACTION: CONFLICT");
         }
-        call.failures.forEach(
-                failure -> cluster.count("TRANSACTION: " + failure.getClass().getSimpleName()));
+        for (Throwable failure : call.failures) {
+            cluster.count("TRANSACTION: "
+                    + (TransactionCall.isOutsideLog(failure)
+                            ? "OUTSIDE THE LOG"
+                            : failure.getClass().getSimpleName()));
+        }
     }
 
     private static boolean hasCheckedReads(TransactionCall call) {
@@ -104,13 +119,37 @@ final class TransactionChecker {
         return call.sentNanos <= erasedNanos.getOrDefault(entityId, -1L);
     }
 
-    private void checkAtomicity(TransactionCall call, List<EventOffset> own, long index) {
+    /** Returns the number of the group that has logged an event. Each move creates a new one. */
+    private static int groupOf(EventOffset offset) {
+        return IntStream.range(0, offset.groups().size())
+                .filter(number -> offset.groups().get(number).index() > 0)
+                .max()
+                .orElse(0);
+    }
+
+    /** After a move, the index of an offset is raised, and its last position is that in the log. */
+    private static long logIndexOf(EventOffset offset) {
+        return (offset.groups().isEmpty() ? offset : offset.groups().get(groupOf(offset))).index();
+    }
+
+    private void checkAtomicity(TransactionCall call, List<EventOffset> own, long logIndex) {
         require(
-                call.writes.stream().allMatch(write -> offsets.containsKey(write) || mayBeErased(call, write.entityId)),
+                call.writes.stream().allMatch(write -> offsets.containsKey(write) || mayBeErased(call, write.entityId))
+                        && records.indexes.containsKey(call) == !call.recordWrites.isEmpty(),
                 "A transaction has only some of its effects",
                 call);
+        require(call.sentNanos <= undoneNanos || !call.isDenied(), "A transaction that was refused took effect", call);
+        call.counters.forEach(type -> require(
+                type.mayHaveEventAt(logIndex),
+                "A transaction lacks its effect on another type",
+                call,
+                type.key.name()));
+        if (own.isEmpty()) {
+            return;
+        }
+        long index = own.get(0).index();
         require(
-                own.stream().allMatch(offset -> offset.index() == index)
+                own.stream().allMatch(offset -> offset.index() == index && logIndexOf(offset) == logIndex)
                         && own.equals(own.stream().sorted().toList()),
                 "The writes of a transaction are not in order in one entry",
                 call,
@@ -120,22 +159,58 @@ final class TransactionChecker {
                         .allMatch(other -> other.getValue().index() != index || call.writes.contains(other.getKey())),
                 "Another command is inside a transaction",
                 call);
-        // After a move, the index of an offset is raised, and its last position is that in the log.
-        List<EventOffset> positions = own.get(0).groups();
-        int group = IntStream.range(0, positions.size())
-                .filter(number -> positions.get(number).index() > 0)
-                .max()
-                .orElse(0);
-        long logIndex = positions.isEmpty() ? index : positions.get(group).index();
+        int group = groupOf(own.get(0));
         require(cluster.groupOf(group).equals(cluster.groupOf(0)), "A transaction took effect outside the log", call);
         if (group > 0) {
             cluster.count("TRANSACTION: AFTER A MOVE");
         }
-        call.counters.forEach(type -> require(
-                type.mayHaveEventAt(logIndex),
-                "A transaction lacks its effect on another type",
-                call,
-                type.key.name()));
+    }
+
+    /** Returns the model just before the entry of a transaction. After a move, only a write to a cart shows that place among the carts' events. */
+    private List<Moment> momentsBefore(TransactionCall call, List<EventOffset> own, long logIndex) {
+        long index = own.isEmpty() ? logIndex : own.get(0).index();
+        boolean isPlaceKnown = !own.isEmpty() || !isMoved;
+        require(
+                (!isPlaceKnown || index > firstIndexOf(call)) && logIndex > firstRecordIndexOf(call),
+                "A transaction precedes a command that had ended before it",
+                call);
+        Map<String, Item> items = records.states.lowerEntry(logIndex).getValue();
+        return (isPlaceKnown
+                        ? List.of(states.lowerEntry(index).getValue())
+                        : states.tailMap(firstIndexOf(call)).values())
+                .stream().map(carts -> new Moment(carts, items)).toList();
+    }
+
+    /** Returns the model at each entry between the start and the end of a call. After a move, carts and records have no common order. */
+    private List<Moment> momentsDuring(TransactionCall call) {
+        long endRecordIndex = records.indexes.entrySet().stream()
+                .filter(each -> each.getKey().sentNanos > call.endedNanos)
+                .mapToLong(Map.Entry::getValue)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        var ofRecords = records.states.subMap(firstRecordIndexOf(call), endRecordIndex);
+        List<Moment> moments = new ArrayList<>();
+        states.subMap(firstIndexOf(call), endIndexOf(call))
+                .forEach((index, carts) -> ofRecords.forEach((recordIndex, items) -> {
+                    long later = Math.max(index, recordIndex);
+                    if (isMoved
+                            || (index.equals(states.floorKey(later))
+                                    && recordIndex.equals(records.states.floorKey(later)))) {
+                        moments.add(new Moment(carts, items));
+                    }
+                }));
+        return moments;
+    }
+
+    /** Like {@link #firstIndexOf}, for the changes of records. */
+    private long firstRecordIndexOf(TransactionCall call) {
+        return records.indexes.entrySet().stream()
+                .filter(each -> !each.getKey().results.isEmpty()
+                        && each.getKey().sentNanos > undoneNanos
+                        && each.getKey().endedNanos < call.sentNanos)
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
     }
 
     /** Returns the last entry of a command that had ended when {@code call} started. */
@@ -157,7 +232,7 @@ final class TransactionChecker {
     }
 
     /** The result names the attempt that counts. Without one, any attempt may have been committed. */
-    private void checkReads(TransactionCall call, List<Map<String, View>> moments, boolean mayBeUndone) {
+    private void checkReads(TransactionCall call, List<Moment> moments, boolean mayBeUndone) {
         if (!call.isRun) {
             return;
         }
@@ -170,27 +245,30 @@ final class TransactionChecker {
                 .filter(seen -> moments.stream().anyMatch(moment -> hasStates(call, seen, moment)))
                 .toList();
         require(!withStates.isEmpty(), "The reads of a transaction are not serializable", call, candidates, moments);
+        Stream.concat(call.recordReads.stream(), call.recordWrites.stream())
+                .forEach(step -> cluster.count("RECORD: " + step.method()));
         Query query = call.query;
         if (query != null && erasedNanos.keySet().stream().noneMatch(id -> mayBeErased(call, id))) {
             require(
                     withStates.stream()
                             .anyMatch(seen -> moments.stream()
                                     .anyMatch(moment -> hasStates(call, seen, moment)
-                                            && seen.rows().equals(rowsOf(query, moment)))),
+                                            && seen.rows().equals(rowsOf(query, moment.carts)))),
                     "The query of a transaction has missed a change",
                     call,
                     candidates,
-                    moments.stream().map(moment -> rowsOf(query, moment)).toList());
+                    moments.stream().map(moment -> rowsOf(query, moment.carts)).toList());
             cluster.count("TRANSACTION: QUERY");
         }
     }
 
-    private boolean hasStates(TransactionCall call, Observation seen, Map<String, View> moment) {
-        return seen.states().entrySet().stream()
-                .allMatch(read -> mayBeErased(call, read.getKey())
-                        || (moment.containsKey(read.getKey())
-                                ? read.getValue().equals(moment.get(read.getKey()))
-                                : read.getValue().sum() == 0));
+    private boolean hasStates(TransactionCall call, Observation seen, Moment moment) {
+        return seen.ofRecords().equals(RecordModel.resultsOf(call, moment.records))
+                && seen.states().entrySet().stream()
+                        .allMatch(read -> mayBeErased(call, read.getKey())
+                                || (moment.carts.containsKey(read.getKey())
+                                        ? read.getValue().equals(moment.carts.get(read.getKey()))
+                                        : read.getValue().sum() == 0));
     }
 
     private static List<Row> rowsOf(Query query, Map<String, View> moment) {
@@ -212,7 +290,7 @@ final class TransactionChecker {
 
     /** Returns whether the manual names a cause of {@code failure} that this transaction has. */
     private boolean isAllowed(TransactionCall call, Throwable failure) {
-        String message = String.valueOf(failure.getMessage());
+
         List<Kind> kinds =
                 call.writes.stream().map(write -> write.action.kind()).toList();
         boolean hasUpdates = program.has(Operation.UPDATE);
@@ -221,33 +299,29 @@ final class TransactionChecker {
         } else if (TransactionCall.isOutsideLog(failure)) {
             return call.mayBeOutsideLog;
         } else if (failure instanceof ReplicationException.Refused refused) {
-            return kinds.indexOf(Kind.REFUSE) == Math.min(refused.step(), kinds.size() - 1);
+            return kinds.contains(Kind.REFUSE)
+                    && kinds.indexOf(Kind.REFUSE) == Math.min(refused.step(), kinds.size() - 1);
         } else if (failure instanceof ReplicationException.Conflict) {
             return call.isRun && !cluster.isFailureFree();
         } else if (failure instanceof ReplicationException.DuplicateKey) {
             return kinds.contains(Kind.ADD) && program.has(Feature.UNIQUE);
         } else if (failure instanceof ReplicationException.OutboxFull) {
             return kinds.contains(Kind.SEND);
-        } else if (failure instanceof ReplicationException.UniqueUnavailable) {
-            return hasUpdates
-                    && Stream.of("--allow-removal", "declared by the sender").anyMatch(message::contains);
         } else if (failure instanceof ReplicationException.ViewUnavailable unavailable) {
-            return call.query != null && (unavailable.isBuilding() || hasUpdates);
+            boolean listsRecords = call.recordReads.stream().anyMatch(step -> step.method() == RecordType.Method.LIST);
+            return unavailable.isBuilding() ? call.query != null || listsRecords : call.query != null && hasUpdates;
         } else if (failure instanceof ReplicationException.Rejected) {
-            return (kinds.contains(Kind.FAIL) && message.contains("fails on purpose"))
-                    || HistoryChecker.isWriteOfOlderVersion(program, failure)
-                    || (program.has(Feature.STASH)
-                            && (message.contains("was stashed") || message.contains("stash is full")))
-                    || (message.contains("follows another write")
-                            && call.writes.stream()
-                                            .map(write -> write.entityId)
-                                            .distinct()
-                                            .count()
-                                    < kinds.size())
-                    || (program.has(Feature.LARGE_VALUES) && message.contains(" bytes"))
-                    || (hasUpdates
-                            && program.logsStates()
-                            && (message.contains("could lose values") || message.contains("A release has removed")));
+            return switch (ErrorCode.of(failure)) {
+                case HANDLER_FAILED -> kinds.contains(Kind.FAIL);
+                case UNIQUE_UNDECLARED -> hasUpdates;
+                case STASH_FULL, STEP_STASHED -> program.has(Feature.STASH);
+                case STEP_AFTER_BARRIER ->
+                    call.writes.stream().map(write -> write.entityId).distinct().count() < kinds.size();
+                case TOO_LARGE -> program.has(Feature.LARGE_VALUES);
+                case OUTDATED_VERSION -> program.mayWriteOlderVersion();
+                case INCOMPLETE_STATE, NOT_SERIALIZABLE -> hasUpdates && program.logsStates();
+                default -> false;
+            };
         }
         return !cluster.isFailureFree()
                 && (failure instanceof TimeoutException || failure instanceof ReplicationException);

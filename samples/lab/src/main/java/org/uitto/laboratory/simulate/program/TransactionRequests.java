@@ -23,6 +23,9 @@ import org.uitto.laboratory.simulate.cluster.Draws;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
 import org.uitto.laboratory.simulate.program.CartView.Row;
+import org.uitto.laboratory.simulate.program.RecordType.Item;
+import org.uitto.laboratory.simulate.program.RecordType.Method;
+import org.uitto.laboratory.simulate.program.RecordType.Step;
 import org.uitto.laboratory.simulate.program.TransactionCall.Observation;
 import org.uitto.laboratory.simulate.program.TransactionCall.Query;
 import org.uitto.laboratory.simulate.program.Values.Action;
@@ -60,6 +63,7 @@ final class TransactionRequests {
     private final ProgramRequests client;
     private final HostedTypes types;
     private final SeededRandom random;
+    private final SeededRandom recordRandom;
     private final double chance;
     private final Map<SimulatedProcess, Transactions> byProcess = new HashMap<>();
     private final List<SimulatedProcess> blocked = new ArrayList<>();
@@ -73,6 +77,7 @@ final class TransactionRequests {
         this.client = client;
         this.types = types;
         this.random = world.random("transactions");
+        this.recordRandom = world.random("records");
         this.chance = cluster.setup().isShared() ? Program.anyOf(random, 0.0, 0.15, 0.3, 0.6) : 0;
     }
 
@@ -152,8 +157,34 @@ final class TransactionRequests {
         types.added().stream()
                 .filter(type -> !call.writes.isEmpty() && type.isIn(sender.process()) && random.chance(0.3))
                 .forEach(call.counters::add);
+        if (recordRandom.chance(isRun ? 0.7 : 0.2)) {
+            addRecordSteps(call);
+        }
         calls.add(call);
         return call;
+    }
+
+    private void addRecordSteps(TransactionCall call) {
+        if (!call.isRun) { // A new id, so that it is not refused.
+            call.recordWrites.add(new Step(Method.CREATE, "n" + call.id, recordRandom.below(RecordType.BUCKET_COUNT)));
+            return;
+        }
+        for (int left = recordRandom.below(3); left > 0; left--) {
+            call.recordReads.add(anyStep(Method.GET, Method.GET, Method.LIST, Method.LIST, Method.ALL));
+        }
+        if (!call.isAborting && recordRandom.chance(0.7)) {
+            call.recordWrites.add(anyStep(Method.PUT));
+            for (int left = recordRandom.below(4); left > 0; left--) {
+                call.recordWrites.add(anyStep(Method.GET, Method.PUT, Method.UPDATE, Method.DELETE, Method.CREATE));
+            }
+        }
+    }
+
+    private Step anyStep(Method... methods) {
+        return new Step(
+                Program.anyOf(recordRandom, methods),
+                Draws.any(recordRandom, RecordType.IDS),
+                recordRandom.below(RecordType.BUCKET_COUNT));
     }
 
     /** An aborted {@code DEFER} would leave its timer, and a {@code PAUSE} needs a client that resumes the entity. */
@@ -212,6 +243,8 @@ final class TransactionRequests {
         CompletableFuture<StatusReply<View>> result = transactionsFor(sender, call)
                 .submit(tx -> {
                     own.add(write(sender, call, tx));
+                    call.recordWrites.forEach(
+                            step -> tx.create(RecordType.KEY, step.id(), new Item(call.id, step.bucket(), 0)));
                     return own.get(0).ofCarts.get(call.writes.size() - 1);
                 })
                 .toCompletableFuture()
@@ -234,12 +267,15 @@ final class TransactionRequests {
         blocked.add(caller.process());
         try {
             Integer result = transactionsFor(caller, call).run(tx -> {
-                call.observations.add(observe(caller, call, tx));
+                Observation seen = observe(caller, call, tx);
+                own.clear();
+                own.add(write(caller, call, tx));
+                call.recordWrites.forEach(
+                        step -> seen.ofRecords().add(RecordType.perform(caller.process(), tx, call.id, step)));
+                call.observations.add(seen);
                 if (call.isAborting) {
                     throw new Aborted();
                 }
-                own.clear();
-                own.add(write(caller, call, tx));
                 return call.observations.size() - 1;
             });
             onOutcome(call, own, result, null);
@@ -258,6 +294,8 @@ final class TransactionRequests {
                 : tx.rows(caller.entities().query(query.view().view).prefix(query.bucket()), query.limit()).stream()
                         .map(ViewChecker::rowOf)
                         .toList();
+        List<Object> ofRecords = new ArrayList<>();
+        call.recordReads.forEach(step -> ofRecords.add(RecordType.perform(caller.process(), tx, call.id, step)));
         Map<String, View> states = new TreeMap<>();
         for (String id : call.reads) {
             if (random.chance(0.5)) {
@@ -273,7 +311,7 @@ final class TransactionRequests {
             cluster.clients().burstSoon(2);
             block(new CompletableFuture<>(), Duration.ofMillis(random.between(1, 30)));
         }
-        return new Observation(states, rows);
+        return new Observation(states, rows, ofRecords);
     }
 
     private void onOutcome(

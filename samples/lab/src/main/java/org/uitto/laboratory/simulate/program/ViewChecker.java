@@ -33,6 +33,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
@@ -147,12 +148,13 @@ final class ViewChecker {
     }
 
     private boolean isAllowed(Throwable failure) {
+        ErrorCode code = ErrorCode.of(failure);
         if (failure instanceof ReplicationException.ViewUnavailable unavailable) {
             boolean mayLackView = program.has(Operation.UPDATE) || program.has(Operation.UPGRADE);
             return unavailable.isBuilding()
-                    || (mayLackView && !String.valueOf(failure.getMessage()).contains("is disabled"));
+                    || (mayLackView && code != ErrorCode.VIEW_DISABLED && code != ErrorCode.VIEW_CHANGED);
         }
-        if (!cluster.checksLogs() && String.valueOf(failure.getMessage()).contains("take a new token")) {
+        if (!cluster.checksLogs() && code == ErrorCode.FOREIGN_TOKEN) {
             return true;
         }
         return !cluster.isFailureFree()

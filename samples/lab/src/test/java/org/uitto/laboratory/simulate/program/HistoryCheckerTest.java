@@ -1,5 +1,6 @@
 package org.uitto.laboratory.simulate.program;
 
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -121,9 +122,19 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void acceptsARejectionByItsCodeAndNotByItsText() {
+        Request rejected = send(Kind.ADD);
+        rejected.failures.add(new ReplicationException.Rejected("The entity's stash is full"));
+        assertViolation("A command failed");
+
+        rejected.failures.set(0, ErrorCode.STASH_FULL.attachTo(new ReplicationException.Rejected("other words")));
+        assertDoesNotThrow(this::check);
+    }
+
+    @Test
     void acceptsARejectionBeforeARestoreOnlyIfItsEntityMayHaveStopped() {
         Request rejected = send(Kind.ADD);
-        rejected.failures.add(new ReplicationException.Rejected("The entity has stopped"));
+        rejected.failures.add(ErrorCode.STASH_DROPPED.attachTo(new ReplicationException.Rejected("stopped")));
         rejected.mayBeUndone = true;
 
         sendUndoneStop("bert");

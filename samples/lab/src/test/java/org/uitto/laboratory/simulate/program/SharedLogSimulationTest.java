@@ -9,15 +9,10 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.simulate.ClusterPreset;
 import org.uitto.laboratory.simulate.SeedSearch;
-import org.uitto.laboratory.simulate.cluster.Operation;
-import org.uitto.laboratory.simulate.cluster.OperatorAction;
-import org.uitto.testkit.SeededRandom;
 
-/** Runs the generated programs with a shared log. A run throws if it differs from the reference model, which does not know of the log. */
+/** Runs the generated programs with a shared log, of which the reference model does not know. */
 class SharedLogSimulationTest {
     /** Returns the choices that the seeds have made. */
     private static Set<String> run(ClusterPreset preset, long... seeds) {
@@ -33,7 +28,7 @@ class SharedLogSimulationTest {
                 .toList();
     }
 
-    private static void assertChoices(Set<String> choices, String... expected) {
+    static void assertChoices(Set<String> choices, String... expected) {
         assertEquals(
                 List.of(),
                 List.of(expected).stream()
@@ -86,48 +81,12 @@ class SharedLogSimulationTest {
                 "TRANSACTION: READ ONLY",
                 "TRANSACTION: QUERY",
                 "TRANSACTION: CONFLICT",
-                "TRANSACTION: Refused");
-    }
-
-    /** Moves the type out, in and out again, with an action of the operator after each move. */
-    private static Set<String> runMoves(long seed) {
-        List<OperatorAction> others = List.of(
-                OperatorAction.RESTORE,
-                OperatorAction.ERASE,
-                OperatorAction.LOST_DISK,
-                OperatorAction.MOVE,
-                OperatorAction.RECOVER);
-        SeededRandom random = SeededRandom.named(seed, "actions between moves");
-        return ClusterPreset.SHARED_PROGRAMS
-                .run(seed, List.of(Operation.REBUILD), 3, operator -> {
-                    operator.moveType();
-                    operator.perform(others.get(random.below(others.size())));
-                })
-                .faults()
-                .keySet();
-    }
-
-    @Tag("thorough")
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void aProgramMatchesTheModelWhileItsTypeMoves(long seed) {
-        assertChoices(runMoves(seed), "MOVE TYPE: OUT", "MOVE TYPE: IN");
-    }
-
-    @Tag("long")
-    @Test
-    void aSearchOfMovesMatchesTheModel() {
-        SeedSearch.run(
-                1,
-                Long.getLong("uitto.simulation.move-seeds", 30),
-                SharedLogSimulationTest::runMoves,
-                choices -> assertChoices(
-                        choices,
-                        "MOVE TYPE: FAULT IN CUTTING",
-                        "TRANSACTION: AFTER A MOVE",
-                        "TRANSACTION: IllegalStateException",
-                        "RESTORE",
-                        "ERASE"));
+                "TRANSACTION: Refused",
+                "RECORD: LIST",
+                "RECORD: ALL",
+                "RECORD: UPDATE",
+                "RECORD: DELETE",
+                "RECORD: CREATE");
     }
 
     @Tag("long")

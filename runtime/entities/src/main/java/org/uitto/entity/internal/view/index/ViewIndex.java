@@ -280,9 +280,8 @@ public final class ViewIndex implements RecordChange.Reader {
         } else if (view.hasDifference()) {
             return completedFuture(changed(view));
         } else if (!view.isReady) {
-            ErrorCode code = view.failure == null || request.skipsFailed()
-                    ? ErrorCode.VIEW_BUILDING
-                    : ErrorCode.VIEW_UNAVAILABLE;
+            ErrorCode code =
+                    view.failure == null || request.skipsFailed() ? ErrorCode.VIEW_BUILDING : ErrorCode.VIEW_DISABLED;
             return completedFuture(refusal(code, statusOf(view).text()));
         }
         boolean mayHaveFailures = view.mayHaveFailures();
@@ -307,7 +306,7 @@ public final class ViewIndex implements RecordChange.Reader {
                     ? ". More than " + maxSkipped + " entities have failed, which a query cannot skip"
                     : "";
             return refusal(
-                    ErrorCode.VIEW_UNAVAILABLE,
+                    ErrorCode.VIEW_DISABLED,
                     view.view + " "
                             + view.findFailure(source, functions.codec()).orElseThrow() + excess);
         }

@@ -1,0 +1,128 @@
+package org.uitto.laboratory.simulate.program;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityContext;
+import org.uitto.entity.EntityEvent;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.SimulatedEntityType;
+import org.uitto.entity.View;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.transactions.Transaction;
+import org.uitto.events.EventEnvelope;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.laboratory.simulate.cluster.EntityCluster;
+import org.uitto.replicated.KeepEvents;
+import org.uitto.testkit.internal.cluster.SimulatedProcess;
+
+/** A type of records in the shared log, which only transactions change. {@link RecordModel} states the results. */
+final class RecordType {
+    static final EntityTypeKey<RecordCommand<Item>> KEY = RecordBehavior.typeKey("Item");
+    static final List<String> IDS = List.of("a", "b", "c", "d");
+    static final int BUCKET_COUNT = 3;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final View<Item, Item> BY_BUCKET =
+            View.of(KEY, "bucket", 1, (id, item) -> List.of(View.row(Key.of(item.bucket(), id), item)));
+
+    /**
+     * The record.
+     *
+     * @param writer the id of the transaction that has stored it
+     * @param updateCount the number of updates since its last {@code create} or {@code put}
+     */
+    record Item(long writer, long bucket, int updateCount) implements KryoSerializable {}
+
+    enum Method {
+        LIST,
+        ALL,
+        GET,
+        PUT,
+        UPDATE,
+        DELETE,
+        /** Creates the record if it does not exist. */
+        CREATE
+    }
+
+    /** A call in a transaction. {@code LIST} selects the {@code bucket}, and a write moves the record there. */
+    record Step(Method method, String id, long bucket) {}
+
+    @KeepEvents
+    private static final class Behavior extends RecordBehavior<Item> {
+        Behavior(EntityContext<RecordCommand<Item>> context) {
+            super(context);
+        }
+    }
+
+    private final EntityCluster cluster;
+    private final Map<SimulatedProcess, SimulatedEntityType<RecordCommand<Item>>> byProcess = new HashMap<>();
+
+    RecordType(EntityCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    SimulatedEntityType<RecordCommand<Item>> on(SimulatedProcess process) {
+        byProcess.keySet().removeIf(each -> !each.isAlive());
+        return byProcess.computeIfAbsent(
+                process,
+                first -> new SimulatedEntityType<>(
+                        process.raft(), Entity.of(KEY, Behavior::new).withViews(BY_BUCKET)));
+    }
+
+    /** Performs a step of the transaction {@code writer}, and returns its result. */
+    static Object perform(SimulatedProcess caller, Transaction tx, long writer, Step step) {
+        Item created = new Item(writer, step.bucket, 0);
+        return switch (step.method) {
+            case LIST ->
+                List.copyOf(tx.list(ClusterSharding.get(caller.system())
+                                .query(BY_BUCKET)
+                                .prefix(step.bucket))
+                        .entrySet());
+            case ALL -> List.copyOf(tx.all(KEY).entrySet());
+            case GET -> tx.get(KEY, step.id);
+            case PUT -> {
+                tx.put(KEY, step.id, created);
+                yield true;
+            }
+            case UPDATE -> tx.update(KEY, step.id, item -> new Item(writer, step.bucket, item.updateCount + 1));
+            case DELETE -> tx.delete(KEY, step.id);
+            case CREATE -> {
+                boolean isAbsent = tx.get(KEY, step.id).isEmpty();
+                if (isAbsent) {
+                    tx.create(KEY, step.id, created);
+                }
+                yield isAbsent;
+            }
+        };
+    }
+
+    /** Reads a record outside a transaction. */
+    Optional<Item> get(String id) {
+        return cluster.retry(
+                        "The records are unavailable",
+                        () -> on(cluster.commands().process().process())
+                                .<RecordCommand.Current<Item>>ask(id, RecordCommand.Get::new, TIMEOUT))
+                .value();
+    }
+
+    /** Returns all changes of the current history. */
+    List<EventEnvelope<EntityEvent>> stream() {
+        SimulatedProcess reader = cluster.commands().process().process();
+        return cluster.retry(
+                "A stream of records keeps failing",
+                () -> CompletionStageConverter.direct(new Events(reader.system(), reader.raft()::eventPages)
+                        .currentEventsBySlices(KEY, 0, EntityTypeKey.SLICES - 1, EventOffset.NONE)
+                        .runWith(Sink.<EventEnvelope<EntityEvent>>seq(), reader.system())));
+    }
+}

@@ -147,6 +147,9 @@ public final class KryoCodec implements Extension {
 
     /** Returns whether the class is registered with a serializer of its own, not with one that Uitto derives from its fields. */
     public boolean hasCustomSerializer(Class<?> type) {
+        if (type == ClassShapes.class) { // It is written as its bytes. Its other fields are caches.
+            return true;
+        }
         RegisteredType registered = table.of(type);
         return registered != null
                 && registered.id() >= RegisteredType.FIRST_UITTO_ID

@@ -121,12 +121,14 @@ final class ActivationHandler<Command> {
      * Adds what {@code decision} does to the stash and to the activation, and the barrier after which that takes effect.
      *
      * @param command in the form in which a stash keeps it
+     * @param needsBarrier false if the entity is only remembered, after which a transaction may write to it again
      */
     Decision<EntityEvent, EntityTable> complete(
             Activation<Command> activation,
             Object command,
             Source source,
-            Decision<EntityEvent, EntityTable> decision) {
+            Decision<EntityEvent, EntityTable> decision,
+            boolean needsBarrier) {
         List<EntityEvent> events = new ArrayList<>();
         if (remembers(decision.state(), activation.id, decision)) {
             events.add(new Remembered(activation.id, true));
@@ -173,7 +175,7 @@ final class ActivationHandler<Command> {
             onComplete.run(); // Usually stashed again, which needs no quorum.
             return completed;
         }
-        return completed.withBarrier(onComplete);
+        return needsBarrier ? completed.withBarrier(onComplete) : completed;
     }
 
     /** Returns the decision that persists {@code events}, and then calls {@code onComplete} with the state after them. */
@@ -185,7 +187,7 @@ final class ActivationHandler<Command> {
     }
 
     /** Returns whether the next command could observe that {@code own} is not complete, or act on its uncommitted events. */
-    private static boolean needsBarrier(EntityInstance<?> instance, Object command, Source source, Decision<?, ?> own) {
+    static boolean needsBarrier(EntityInstance<?> instance, Object command, Source source, Decision<?, ?> own) {
         if (own.has(Control.STOP) || own.has(Control.STASH) || own.has(Control.UNSTASH_ALL)) {
             return true;
         } else if (!instance.runner().isPersistentBehavior()
@@ -258,7 +260,7 @@ final class ActivationHandler<Command> {
         Decision<EntityEvent, EntityTable> signals = invocation.withInitialSignals(() -> Decision.none(entities));
         Activation<Command> activation =
                 activationFor(entities, invocation.entity().instance(), Step.START, Source.CLIENT, signals);
-        return activation == null ? signals : complete(activation, Step.START, Source.CLIENT, signals);
+        return activation == null ? signals : complete(activation, Step.START, Source.CLIENT, signals, true);
     }
 
     Decision<EntityEvent, EntityTable> handle(EntityTable entities, ActivationCommand<Command> command) {

@@ -227,7 +227,13 @@ final class EntityInvoker<Command> {
                     record(own, !own.events().isEmpty() || times != timesBefore);
             return leader == null || activation == null
                     ? decision
-                    : leader.complete(activation, stashable, source, decision);
+                    : leader.complete(
+                            activation,
+                            stashable,
+                            source,
+                            decision,
+                            source != ActivationHandler.Source.CLIENT
+                                    || ActivationHandler.needsBarrier(instance, message, source, own));
         }
 
         @SuppressWarnings("unchecked") // Its references accept only commands.

@@ -34,7 +34,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.LoggedLines;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.RecordAnalysis;
+import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.replicated.internal.codec.RoundTripCheck.RoundTripException;
 
 // The classes here are written as applications write them, mistakes included.
@@ -318,6 +323,18 @@ final class RoundTripCheckTest {
             assertTrue(message.startsWith("The state " + Box.class.getName()), message);
             assertTrue(message.contains(where) && message.contains(remedy), message);
         }
+    }
+
+    @Test
+    void ignoresTheCachesInTheSchemasOfAStoredValue() throws KryoSerializationException {
+        KryoCodec codec = KryoCodec.get(KIT.system());
+        StoredValue stored = StoredValue.of(codec.rest(new Box("text")));
+        ClassShapes copy = StoredValue.ofBytes(stored.toBytes(), codec).shapes();
+        var unused = copy.and(codec.rest(new Shelf(List.of(), "")).shapes());
+
+        assertEquals(
+                Optional.empty(),
+                new RoundTripComparisonRules(codec::hasCustomSerializer, false, Set.of()).loss(stored.shapes(), copy));
     }
 
     @Test

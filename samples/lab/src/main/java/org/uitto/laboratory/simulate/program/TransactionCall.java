@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.ExceptionCauses;
 import org.uitto.laboratory.simulate.program.CartView.Row;
 import org.uitto.laboratory.simulate.program.RecordType.Step;
 import org.uitto.laboratory.simulate.program.Values.View;
@@ -76,7 +77,9 @@ final class TransactionCall {
     }
 
     static boolean isOutsideLog(Throwable failure) {
-        return failure instanceof RejectionException known && known.rejection().code() == ErrorCode.OUTSIDE_SHARED_LOG;
+        return ExceptionCauses.first(RejectionException.class, failure)
+                .filter(known -> known.rejection().code() == ErrorCode.OUTSIDE_SHARED_LOG)
+                .isPresent();
     }
 
     @Override

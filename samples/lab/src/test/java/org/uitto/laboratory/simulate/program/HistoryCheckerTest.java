@@ -1,6 +1,5 @@
 package org.uitto.laboratory.simulate.program;
 
-import org.uitto.replicated.internal.protocol.ErrorCode;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +19,7 @@ import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /** Shows that the checker notices each kind of wrong history. */
 class HistoryCheckerTest {

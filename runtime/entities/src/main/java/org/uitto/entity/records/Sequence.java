@@ -11,6 +11,7 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.SequenceBehavior.Reserve;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.InvalidArgumentException;
 
 /**
@@ -22,7 +23,7 @@ public final class Sequence {
     /** The number of ids that one write reserves. */
     public static final int BLOCK_SIZE = 100;
 
-    /** The count of numbers that each restore or recovery skips, because they may have been given out. */
+    /** The minimum count of numbers that a sequence skips after a restore or recovery. It continues at the time in microseconds since 1970. */
     public static final long SKIPPED_BY_RESTORE = 100_000_000;
 
     /** The name of the entity type that stores all sequences. */
@@ -50,7 +51,10 @@ public final class Sequence {
 
     /** Returns the entity type that stores all sequences, for {@link ClusterSharding#init}. */
     public static Entity<?, ?> entity() {
-        return Entity.of(KEY, context -> new SequenceBehavior());
+        return Entity.of(
+                KEY,
+                context -> new SequenceBehavior(
+                        () -> Platform.of(context.getSystem()).currentTimeMillis()));
     }
 
     /** Returns the sequence with a name of 1 to 1,000 characters. It starts at 1. */

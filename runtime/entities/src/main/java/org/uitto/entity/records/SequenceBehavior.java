@@ -1,6 +1,7 @@
 package org.uitto.entity.records;
 
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.records.SequenceBehavior.Reserve;
 import org.uitto.entity.records.SequenceBehavior.Reserved;
@@ -13,7 +14,10 @@ import org.uitto.replicated.RestoreAware;
 
 /**
  * The entity of one {@link Sequence}. A backup copies each group at another instant, and a recovery keeps another part of each, so other types may
- * have ids that this state has lost. It therefore skips numbers for each restore or recovery. The names of its records are stored.
+ * have ids that this state has lost. It therefore skips numbers after a restore or recovery.
+ *
+ * <p>No state knows the numbers of another restore of the same backup, so the sequence continues at the time in microseconds. It gives out
+ * fewer than a million numbers per second, and so has not reached that time in any other history. The names of its records are stored.
  */
 @KeepEvents(false)
 final class SequenceBehavior extends ReplicatedBehavior<Reserve, Reserved, Reserved> implements RestoreAware {
@@ -27,7 +31,15 @@ final class SequenceBehavior extends ReplicatedBehavior<Reserve, Reserved, Reser
      */
     record Reserved(long end, int restore) implements KryoSerializable {}
 
+    /** A number that is above the time continues at the time plus a multiple of this. Below it, numbers are exact in JavaScript. */
+    private static final long TIME_RANGE = 1L << 53;
+
+    private final LongSupplier clockMillis;
     private List<Integer> restoreIds = List.of();
+
+    SequenceBehavior(LongSupplier clockMillis) {
+        this.clockMillis = clockMillis;
+    }
 
     @Override
     public void onRestores(List<Integer> ids) {
@@ -51,11 +63,12 @@ final class SequenceBehavior extends ReplicatedBehavior<Reserve, Reserved, Reser
     }
 
     private Reserved next(Reserved state, long lowest) {
-        int restoreCount = restoreIds.size() - 1 - restoreIds.indexOf(state.restore());
-        return new Reserved(
-                Math.addExact(
-                        Math.max(state.end(), lowest),
-                        restoreCount * Sequence.SKIPPED_BY_RESTORE + Sequence.BLOCK_SIZE),
-                restoreCount == 0 ? state.restore() : restoreIds.get(restoreIds.size() - 1));
+        int restore = restoreIds.isEmpty() ? state.restore() : restoreIds.get(restoreIds.size() - 1);
+        long first = Math.max(state.end(), lowest);
+        if (restore != state.restore()) {
+            first = Math.addExact(first, Sequence.SKIPPED_BY_RESTORE);
+            first = Math.addExact(first, Math.floorMod(clockMillis.getAsLong() * 1_000 - first, TIME_RANGE));
+        }
+        return new Reserved(Math.addExact(first, Sequence.BLOCK_SIZE), restore);
     }
 }

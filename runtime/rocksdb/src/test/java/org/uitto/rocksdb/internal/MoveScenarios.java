@@ -757,12 +757,12 @@ abstract class MoveScenarios {
                 .toString()
                 .contains("could repeat numbers"));
 
-        assertEquals(
-                Sequence.SKIPPED_BY_RESTORE + 101,
-                join(Sequence.of(system("a"), "ids").next()));
+        long beforeMicros = System.currentTimeMillis() * 1_000;
+        long first = join(Sequence.of(system("a"), "ids").next());
+        assertTrue(first >= beforeMicros, first + " is before " + beforeMicros);
         join(move(system("a"), key, "main"));
         assertEquals(
-                Sequence.SKIPPED_BY_RESTORE + 201,
+                first + Sequence.BLOCK_SIZE,
                 join(Sequence.of(system("a"), "ids").next()));
     }
 

@@ -1,7 +1,7 @@
 package org.uitto.entity.records;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.uitto.entity.records.Sequence.SKIPPED_BY_RESTORE;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Failures.assertFails;
 
 import com.typesafe.config.Config;
@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
@@ -76,8 +78,8 @@ class SequenceRestoreTest {
                 .join();
     }
 
-    private Config restore(String name) throws IOException {
-        Config node = node(name);
+    private Config restore(String name, String nodeName) throws IOException {
+        Config node = node(nodeName);
         Restore.to(node, BackupChain.endingWith(folder.resolve(name + ".uitto")));
         return node;
     }
@@ -88,7 +90,7 @@ class SequenceRestoreTest {
             if (!context.getEntityId().startsWith("north:")) {
                 throw new IllegalArgumentException("No region in " + context.getEntityId());
             }
-            return new SequenceBehavior();
+            return new SequenceBehavior(System::currentTimeMillis);
         });
     }
 
@@ -108,7 +110,7 @@ class SequenceRestoreTest {
             backUp(system, "first");
         });
 
-        run(restore("first"), system -> {
+        run(restore("first", "restored"), system -> {
             ClusterSharding.get(system).init(parsingIds().withExampleId("north:0"));
             assertFails(
                     "cannot be split after a restore",
@@ -116,7 +118,7 @@ class SequenceRestoreTest {
                             .split(PARSED, 512, TIMEOUT)
                             .toCompletableFuture()
                             .join());
-            assertEquals(SKIPPED_BY_RESTORE + 2 * Sequence.BLOCK_SIZE, reserveParsed(system));
+            assertIsPresentTime(() -> reserveParsed(system) - Sequence.BLOCK_SIZE);
         });
     }
 
@@ -137,18 +139,36 @@ class SequenceRestoreTest {
             assertEquals(1, nextBlockOf(system, "orders"));
         });
 
-        run(restore("first"), system -> {
-            assertEquals(SKIPPED_BY_RESTORE + 1, nextBlockOf(system, "orders"));
-            backUp(system, "second");
-            assertEquals(SKIPPED_BY_RESTORE + 101, nextBlockOf(system, "users"));
-            assertEquals(SKIPPED_BY_RESTORE + 201, nextBlockOf(system, "users"));
-        });
+        for (String node : List.of("restored", "restored-again")) {
+            run(restore("first", node), system -> {
+                assertIsPresentTime(() -> nextBlockOf(system, "orders"));
+                backUp(system, node);
+                long first = assertIsPresentTime(() -> nextBlockOf(system, "users"));
+                assertEquals(first + Sequence.BLOCK_SIZE, nextBlockOf(system, "users"));
+            });
+        }
+        Config last = restore("restored", "last");
+        AtomicLong first = new AtomicLong();
+        run(last, system -> first.set(assertIsPresentTime(() -> nextBlockOf(system, "users"))));
+        run(last, system -> assertEquals(first.get() + Sequence.BLOCK_SIZE, nextBlockOf(system, "users")));
+    }
 
-        Config second = restore("second");
-        run(second, system -> {
-            assertEquals(2 * SKIPPED_BY_RESTORE + 101, nextBlockOf(system, "users"));
-            assertEquals(2 * SKIPPED_BY_RESTORE + 101, nextBlockOf(system, "orders"));
+    @Test
+    void twoRestoresOfASequenceAboveTheTimeContinueAtDifferentNumbers() throws IOException {
+        long high = 1L << 60;
+        run(node("original"), system -> {
+            assertEquals(high, Sequence.of(system, "users", high).nextBlocking());
+            backUp(system, "first");
         });
-        run(second, system -> assertEquals(2 * SKIPPED_BY_RESTORE + 201, nextBlockOf(system, "users")));
+        for (String node : List.of("restored", "restored-again")) {
+            run(restore("first", node), system -> assertIsPresentTime(() -> nextBlockOf(system, "users") - high));
+        }
+    }
+
+    private static long assertIsPresentTime(LongSupplier next) {
+        long before = System.currentTimeMillis() * 1_000;
+        long number = next.getAsLong();
+        assertTrue(before <= number && number <= System.currentTimeMillis() * 1_000, number + " after " + before);
+        return number;
     }
 }

@@ -76,6 +76,8 @@ public final class HistoryStore extends LogJournalActor {
     /** The last page was read. */
     private record LastPageRead(Optional<EventPage> page) implements NoSerializationVerificationNeeded {}
 
+    private record DeleteOlder(long millis, long lastSequenceNr) implements NoSerializationVerificationNeeded {}
+
     private record DeleteBefore(long sequenceNr) implements NoSerializationVerificationNeeded {}
 
     private final HistorySetup setup;
@@ -175,6 +177,7 @@ public final class HistoryStore extends LogJournalActor {
                 .match(PurgeUpTo.class, this::purgeUpTo)
                 .match(KeepLast.class, request -> delete(new DeleteBefore(lastSequenceNr() - request.count() + 1)))
                 .match(Clear.class, request -> clear())
+                .match(DeleteOlder.class, this::deleteOlder)
                 .match(DeleteBefore.class, this::delete)
                 .match(DeleteMessagesSuccess.class, this::onDeleted)
                 .match(DeleteMessagesFailure.class, this::onDeleteFailure)
@@ -243,10 +246,21 @@ public final class HistoryStore extends LogJournalActor {
         long oldest = now - keep.toMillis();
         long last = lastSequenceNr();
         org.apache.pekko.actor.ActorRef self = getSelf();
-        findFirst(1, page -> page.timeMillis() >= oldest)
+        // The pages before the first event have no time. Without them, a reader would take their range for expired
+        // events.
+        findFirst(1, page -> page.timeMillis() > 0).thenAccept(first -> {
+            if (first.filter(found -> found.page().timeMillis() < oldest).isPresent()) {
+                self.tell(new DeleteOlder(oldest, last), self);
+            }
+        });
+    }
+
+    private void deleteOlder(DeleteOlder request) {
+        org.apache.pekko.actor.ActorRef self = getSelf();
+        findFirst(1, page -> page.timeMillis() >= request.millis())
                 .thenAccept(found -> self.tell(
                         new DeleteBefore(found.map(JournalEventPageFinder.Located::sequenceNr)
-                                .orElse(last)),
+                                .orElse(request.lastSequenceNr())),
                         self));
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.history;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -163,6 +164,27 @@ class HistoryStoreTest {
         ActorRef again = open("young", Optional.empty());
         owner.expectMessage(new Opened(7));
         assertEquals("1..3: 3 ", text(find(again, 1)));
+    }
+
+    @Test
+    void pagesBeforeTheFirstEventExpireOnlyWithIt() throws Exception {
+        write("fresh", 1, new EventPage(1, 2, 0, ByteString.emptyByteString()).toBytes());
+        write("fresh", 2, new EventPage(3, 3, 0, ByteString.emptyByteString()).toBytes());
+        ActorRef store = open("fresh", Optional.of(Duration.ofSeconds(100)));
+        owner.expectMessage(new Opened(3));
+        for (long last = 6; last <= 18; last += 3) {
+            now.addAndGet(20_000);
+            add(store, last); // Each starts a check.
+            assertEquals(1, find(store, 1).orElseThrow().firstIndex());
+        }
+
+        now.addAndGet(30_000);
+        add(store, 21);
+
+        owner.awaitAssert(() -> assertDoesNotThrow(() -> {
+            assertEquals("7..9: 9 ", text(find(store, 1)));
+            return null;
+        }));
     }
 
     @Test

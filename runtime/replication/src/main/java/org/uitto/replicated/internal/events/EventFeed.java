@@ -400,7 +400,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     private EventPage part(EventPage retained, long firstIndex) {
         try {
-            return EventPageCodec.part(retained, firstIndex, codec, pageBytes);
+            return EventPageCodec.part(EventPageCodec.extendedIfFirst(retained, codec), firstIndex, codec, pageBytes);
         } catch (CodecException e) {
             throw new IllegalStateException(
                     "Cannot deserialize the retained events from log index " + retained.firstIndex(), e);

@@ -28,6 +28,9 @@ import org.uitto.replicated.internal.session.CommandEntry;
  * {@link EventPage#upTo} and {@link PageOutline} rely on this layout.
  */
 final class EventPageCodec {
+    /** That of {@code EntityEvent.Divided}, which precedes all other events of its group. */
+    private static final String FIRST_EVENT_MANIFEST = "231";
+
     private EventPageCodec() {}
 
     /** Receives the events of one command. */
@@ -199,6 +202,25 @@ final class EventPageCodec {
             page.copy(command.index(), command.timeMillis(), events, events.limit(), command.schemas());
         }
         return page.buildUpToEndOf(empty);
+    }
+
+    /**
+     * Extends a page to the start of the log if it starts with the first event of an entity type. Before Uitto 0.8, the pages that precede
+     * that event expired at once.
+     */
+    static EventPage extendedIfFirst(EventPage page, ValueCodec codec) {
+        if (page.firstIndex() == 1 || page.events().isEmpty()) {
+            return page;
+        }
+        Input input = new Input(page.events().toArrayUnsafe());
+        input.skip(input.readVarInt(true)); // The schemas.
+        input.readVarInt(true); // The number of commands.
+        input.readVarLong(true); // The first one's index, time and length.
+        input.readVarLong(true);
+        boolean isFirst = input.readVarInt(true) > Integer.BYTES
+                && input.readInt() == codec.kryoIdentifier()
+                && FIRST_EVENT_MANIFEST.equals(input.readString());
+        return isFirst ? page.from(1) : page;
     }
 
     /** Computes the new events of a command. */

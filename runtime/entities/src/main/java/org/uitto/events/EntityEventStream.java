@@ -3,6 +3,7 @@ package org.uitto.events;
 import java.util.List;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
@@ -75,16 +76,16 @@ final class EntityEventStream {
 
     /** Emits the offset that follows the events that are committed now. It omits a group whose cut may not be committed yet. */
     Source<EventOffset, NotUsed> endOffset() {
-        return Events.unwrapped(groups.latestLayout()
-                .mapConcat(layout -> ownersIn(layout).stream()
-                        .filter(number -> layout.pending()
-                                .filter(split -> split.number() == number && split.phase() == Split.Phase.CUTTING)
-                                .isEmpty())
-                        .toList())
-                .mapAsync(EntityTypeKey.SLICES, groups::committedIndex)
-                .map(index -> new EventOffset(index, 0))
-                .grouped(Integer.MAX_VALUE)
-                .map(CompactOffsets::offsetOf));
+        return Events.unwrapped(groups.latestLayout().mapAsync(1, layout -> {
+            List<Integer> owners = ownersIn(layout);
+            return StageResults.all(owners.stream()
+                            .filter(number -> layout.pending()
+                                    .filter(split -> split.number() == number && split.phase() == Split.Phase.CUTTING)
+                                    .isEmpty())
+                            .map(number -> groups.endOf(number, owners.size() > 1))
+                            .toList())
+                    .thenApply(CompactOffsets::offsetOf);
+        }));
     }
 
     /** Filters out the host's internal events, such as timer deadlines. */

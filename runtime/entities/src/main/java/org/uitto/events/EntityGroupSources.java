@@ -51,8 +51,9 @@ record EntityGroupSources(ActorSystem<?> system, EntityTypeKey<?> key, Function<
     }
 
     @Override
-    public CompletionStage<Long> committedIndex(int number) {
-        return pages.apply(nameOf(number)).committedIndex();
+    public CompletionStage<EventOffset> endOf(int number, boolean isMerged) {
+        String name = nameOf(number);
+        return new GroupEventStream(system, pages.apply(name), name, EventOffset.NONE, isMerged).end();
     }
 
     @Override

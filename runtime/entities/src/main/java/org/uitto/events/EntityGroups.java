@@ -21,8 +21,12 @@ interface EntityGroups {
      */
     Source<EventEnvelope<EntityEvent>, NotUsed> events(int number, EventOffset after, boolean isLive, boolean isMerged);
 
-    /** Requests a group's commit index from its leader. */
-    CompletionStage<Long> committedIndex(int number);
+    /**
+     * Returns the position that follows the entries which a group has committed.
+     *
+     * @param isMerged see {@link GroupEventStream}
+     */
+    CompletionStage<EventOffset> endOf(int number, boolean isMerged);
 
     String nameOf(int number);
 }

@@ -119,13 +119,27 @@ public final class Events {
     }
 
     /**
-     * Emits the offset, for all slices, that follows the events that are committed now.
-     *
-     * @hidden
+     * Emits the offset that follows the events of a replicated actor that are committed when the source starts. A stream after it has
+     * each event of a command that is sent once the offset has been emitted. It needs a leader, and no retained events.
      */
-    @InternalApi
+    public Source<EventOffset, NotUsed> endOffset(String name) {
+        return unwrapped(
+                Source.lazyCompletionStage(() -> stream(name, EventOffset.NONE).end()));
+    }
+
+    /** Like {@link #endOffset(String)}, for {@link #eventsBySlices} with all slices. */
     public Source<EventOffset, NotUsed> endOffset(EntityTypeKey<?> typeKey) {
-        return slices(typeKey, 0, EntityTypeKey.SLICES - 1).endOffset();
+        return endOffset(typeKey, 0, EntityTypeKey.SLICES - 1);
+    }
+
+    /** Like {@link #endOffset(String)}, for {@link #eventsBySlices} with the same slices. */
+    public Source<EventOffset, NotUsed> endOffset(EntityTypeKey<?> typeKey, int minSlice, int maxSlice) {
+        return slices(typeKey, minSlice, maxSlice).endOffset();
+    }
+
+    /** Like {@link #endOffset(String)}, for {@link #eventsByEntityId}. */
+    public Source<EventOffset, NotUsed> endOffset(EntityTypeKey<?> typeKey, String entityId) {
+        return endOffset(typeKey, typeKey.sliceOf(entityId), typeKey.sliceOf(entityId));
     }
 
     /** Streams the events of one entity. The first such query on a replica indexes its group; later ones read only the entity's events. */

@@ -48,6 +48,15 @@ final class GroupEventStream {
                 .mapMaterializedValue(started -> NotUsed.getInstance());
     }
 
+    /** Returns the offset that follows the entries that are committed now. Only a page reveals its history. */
+    CompletionStage<EventOffset> end() {
+        return pages.committedIndex()
+                .thenCompose(index -> pages.from(Math.max(1, index)).thenApply(page -> {
+                    offsets.enter(pages.origin().lineage(), index + 1);
+                    return storable(offsets.at(index));
+                }));
+    }
+
     /** A stream that has nothing to read must still notice that its offset was cut. */
     private CompletionStage<Source<EventEnvelope<Object>, NotUsed>> checkedUpTo(long lastIndex) {
         if (after.nextIndex() <= lastIndex || isBeforeEvents(after)) {

@@ -160,6 +160,23 @@ class EventsTest {
     }
 
     @Test
+    void aStreamStartsAtTheEndAlthoughTheEarlierEventsAreGone() throws Exception {
+        NODES.forEach(node -> start(node, "log"));
+        add("a", 1, 5);
+        for (String node : NODES) {
+            compact(node);
+        }
+        ActorSystem<Void> system = cluster.system("b");
+
+        EventOffset end = joined(Events.of(system).endOffset(NAME).runWith(Sink.head(), system));
+        add("a", 6, 6);
+
+        List<EventEnvelope<Incremented>> later = current("c", EventOffset.parse(end.toString()));
+        assertEquals(List.of(6L), values(later));
+        assertEquals(later.get(0).offset().history(), end.history());
+    }
+
+    @Test
     void reportsTheOldestAvailableOffsetAfterCompaction() throws Exception {
         NODES.forEach(node -> start(node, "log"));
         add("a", 1, 50);

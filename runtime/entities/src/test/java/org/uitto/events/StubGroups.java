@@ -136,8 +136,8 @@ class StubGroups implements EntityGroups {
     }
 
     @Override
-    public CompletionStage<Long> committedIndex(int number) {
-        return CompletableFuture.completedFuture(lastIndexOf(number));
+    public CompletionStage<EventOffset> endOf(int number, boolean isMerged) {
+        return CompletableFuture.completedFuture(new EventOffset(lastIndexOf(number), 0));
     }
 
     @Override

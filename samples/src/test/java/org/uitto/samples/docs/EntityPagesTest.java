@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,6 +123,21 @@ class EntityPagesTest {
         assertEquals(
                 Block.with("docs/guide/events.md", "anna 1").text().lines().toList(),
                 printed.toString().lines().toList());
+    }
+
+    @Test
+    void aStreamThatStartsNowHasOnlyTheLaterDeposits() {
+        sharding.init(Entity.of(Wallet.KEY, context -> new Wallet()));
+        deposit("anna", 100);
+
+        Events events = Events.of(system);
+        CompletionStage<EventOffset> now = events.endOffset(Wallet.KEY).runWith(Sink.head(), system);
+        Source<EventEnvelope<EntityEvent>, NotUsed> later =
+                Source.completionStage(now).flatMapConcat(end -> events.eventsBySlices(Wallet.KEY, 0, 1023, end));
+
+        join(now);
+        deposit("bert", 250);
+        assertEquals("bert", join(later.runWith(Sink.head(), system)).event().entityId());
     }
 
     private long noteCount() {

@@ -48,6 +48,7 @@ public final class LargeMessages implements Extension {
     private static final long INCOMING_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final SizeLimit limit;
+    private final SizeLimit transportLimit;
     private final int maxUnchunkedBytes;
     private final long capacityBytes;
     private final ActorRefResolver resolver;
@@ -80,8 +81,9 @@ public final class LargeMessages implements Extension {
 
     private LargeMessages(ActorSystem<?> system) {
         Config config = system.settings().config();
-        long largest = Math.min(
-                config.getBytes(MAX_BYTES), config.getBytes(MessageRoom.MESSAGE_SIZE) - MessageRoom.HEADER_BYTES);
+        long room = Math.min(Integer.MAX_VALUE, config.getBytes(MessageRoom.MESSAGE_SIZE)) - MessageRoom.HEADER_BYTES;
+        long largest = Math.min(config.getBytes(MAX_BYTES), room);
+        this.transportLimit = new SizeLimit((int) room, MessageRoom.MESSAGE_SIZE);
         this.limit = new SizeLimit((int) largest, MAX_BYTES);
         this.maxUnchunkedBytes = maxUnchunkedBytes(config);
         this.capacityBytes = (long) CAPACITY_MESSAGES * Math.max(limit.maxBytes(), MIN_MESSAGE_CAPACITY_BYTES);
@@ -121,6 +123,11 @@ public final class LargeMessages implements Extension {
     /** Returns whether no message is queued or in transfer. */
     boolean isIdle() {
         return waiting.isEmpty() && droppableBytes.get() == 0;
+    }
+
+    /** Returns the limit for a message whose size Uitto bounds itself, so that {@link #MAX_BYTES} does not apply. */
+    public SizeLimit transportLimit() {
+        return transportLimit;
     }
 
     /** Returns the larger of {@code whole}, the limit for an unchunked message, and the limit for a chunked one. */

@@ -16,13 +16,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
+import org.uitto.entity.internal.view.QueryPart;
 import org.uitto.entity.internal.view.ViewCursor;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
@@ -48,6 +51,14 @@ final class ViewAttempt {
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Found(List<ViewReply.Row> all, List<ViewReply.Row> rows, byte[] stoppedAt) {}
+
+    /**
+     * The rows of one group.
+     *
+     * @param isRepeatable whether a higher limit gives more rows of a page. Before Uitto 0.8, a replica stops at 48,000 bytes
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Share(List<ViewReply.Row> rows, byte[] stoppedAt, boolean isRepeatable) {}
 
     /** The result that a request asks for; see {@link ExtendedViewRequest}. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -124,13 +135,13 @@ final class ViewAttempt {
      */
     CompletionStage<Found> page(ViewRange range, int skipCount, int limit) {
         if (skipCount <= Math.max(MAX_DISCARDED_ROWS, groups.size())) {
-            return collect(range, Wanted.rows(skipCount + limit, NOT_DISTINCT), List::copyOf, new ArrayList<>(), 1)
+            return collect(range, Wanted.rows(skipCount + limit, NOT_DISTINCT), List::copyOf, 1)
                     .thenApply(found -> new Found(
                             found.all, found.rows.stream().skip(skipCount).toList(), found.stoppedAt));
         }
         int shared = skipCount - groups.size();
         return inAllGroups(group -> ask(group, range, Wanted.count(NO_POSITION, 1 + (int) (shared * partOf(group)))))
-                .thenCompose(replies -> firstStop(range, replies)
+                .thenCompose(replies -> firstStop(range, replies.stream().map(ViewReply::stoppedAt))
                         .map(stop -> countThrough(stop, range, replies)
                                 .thenCompose(count ->
                                         page(range.following(stop), (int) Math.max(0, skipCount - count), limit)))
@@ -138,7 +149,7 @@ final class ViewAttempt {
     }
 
     CompletionStage<Found> page(ViewCursor cursor, int limit) {
-        return collect(cursor.rest(), Wanted.rows(limit, NOT_DISTINCT), cursor::select, new ArrayList<>(), 1);
+        return collect(cursor.rest(), Wanted.rows(limit, NOT_DISTINCT), cursor::select, 1);
     }
 
     private CompletionStage<Long> countThrough(byte[] stop, ViewRange range, List<ViewReply> counts) {
@@ -152,39 +163,102 @@ final class ViewAttempt {
 
     /** Any group may have all values, so each is asked for all. */
     CompletionStage<Found> distinct(ViewRange range, int limit) {
-        return collect(range, Wanted.rows(limit, range.prefix().length), List::copyOf, new ArrayList<>(), limit);
+        return collect(range, Wanted.rows(limit, range.prefix().length), List::copyOf, limit);
+    }
+
+    /** Returns {@code result} unless the query has a part of the wrong kind. A group with all slices has checked that itself. */
+    <T> CompletionStage<T> checked(ViewRange range, List<ViewReply.Row> found, T result) {
+        if (groups.size() == 1) {
+            return completedFuture(result);
+        }
+        return StageResults.all(QueryPart.allOf(range).stream()
+                        .filter(part -> found.isEmpty()
+                                || !part.isConfirmedBy(
+                                        range.unmerged(found.get(0).position())))
+                        .map(this::check)
+                        .toList())
+                .thenApply(checked -> result);
+    }
+
+    private CompletionStage<QueryPart> check(QueryPart part) {
+        ViewRange rows = QueryPart.rowsAfter(part.preceding());
+        return firstPositions(rows)
+                .thenCompose(first -> first.isEmpty() || first.stream().anyMatch(part::isConfirmedBy)
+                        ? completedFuture(part)
+                        : firstPositions(rows.withDirection(true)).thenApply(last -> {
+                            part.requireFits(
+                                    name,
+                                    Stream.concat(first.stream(), last.stream()).toList());
+                            return part;
+                        }));
+    }
+
+    private CompletionStage<List<byte[]>> firstPositions(ViewRange range) {
+        return page(range, 0, 1)
+                .thenApply(found -> found.all.stream()
+                        .map(row -> range.unmerged(row.position()))
+                        .toList());
     }
 
     /**
-     * Adds the rows up to the first position at which a group has stopped, and continues there until there are enough.
+     * Merges the rows up to the first position at which a group has stopped, and asks for more until there are enough.
      *
      * @param select returns the rows that count
      * @param factor multiplies the groups' shares. It doubles with each round, because one group may have all rows
      */
     private CompletionStage<Found> collect(
-            ViewRange range,
-            Wanted all,
-            UnaryOperator<List<ViewReply.Row>> select,
-            List<ViewReply.Row> rows,
-            int factor) {
-        int missing = all.limit - select.apply(rows).size();
+            ViewRange range, Wanted all, UnaryOperator<List<ViewReply.Row>> select, int factor) {
+        return inAllGroups(group -> read(group, range, all, Math.min(all.limit, factor * shareOf(group, all.limit))))
+                .thenCompose(shares -> merge(range, all, select, shares, factor));
+    }
+
+    private CompletionStage<Found> merge(
+            ViewRange range, Wanted all, UnaryOperator<List<ViewReply.Row>> select, List<Share> shares, int factor) {
         Comparator<byte[]> order = range.order();
-        return inAllGroups(group -> ask(
-                        group,
-                        range,
-                        Wanted.rows(Math.min(missing, factor * shareOf(group, missing)), all.distinctOffset)))
-                .thenCompose(replies -> {
-                    Optional<byte[]> stop = firstStop(range, replies);
-                    replies.stream()
-                            .flatMap(reply -> reply.rows().stream())
-                            .filter(row -> stop.isEmpty() || order.compare(row.position(), stop.get()) <= 0)
-                            .sorted(Comparator.comparing(ViewReply.Row::position, order))
-                            .forEachOrdered(row -> addIfNew(row, rows));
-                    List<ViewReply.Row> selected = select.apply(rows);
-                    return selected.size() < all.limit && stop.isPresent()
-                            ? collect(range.following(stop.get()), all, select, rows, Math.min(all.limit, 2 * factor))
-                            : completedFuture(new Found(rows, selected, stop.orElse(NO_POSITION)));
-                });
+        Optional<byte[]> stop = firstStop(range, shares.stream().map(Share::stoppedAt));
+        Predicate<ViewReply.Row> isComplete = row -> stop.isEmpty() || order.compare(row.position(), stop.get()) <= 0;
+        List<ViewReply.Row> rows = new ArrayList<>();
+        shares.stream()
+                .flatMap(share -> share.rows.stream())
+                .filter(isComplete)
+                .sorted(Comparator.comparing(ViewReply.Row::position, order))
+                .forEachOrdered(row -> addIfNew(row, rows));
+        List<ViewReply.Row> selected = select.apply(rows);
+        int missing = all.limit - selected.size();
+        if (missing <= 0 || stop.isEmpty()) {
+            return completedFuture(new Found(rows, selected, stop.orElse(NO_POSITION)));
+        }
+        int nextFactor = Math.min(all.limit, 2 * factor);
+        return inAllGroups(group -> {
+                    Share share = shares.get(groups.indexOf(group));
+                    int spare = (int)
+                            share.rows.stream().filter(isComplete.negate()).count();
+                    return share.stoppedAt.length == 0 || spare >= missing
+                            ? completedFuture(share)
+                            : extend(
+                                    share,
+                                    group,
+                                    range,
+                                    all,
+                                    Math.min(missing - spare, nextFactor * shareOf(group, missing)));
+                })
+                .thenCompose(extended -> merge(range, all, select, extended, nextFactor));
+    }
+
+    /** Reads the rows of a page again from its start, so that they are from one state of the group. */
+    private CompletionStage<Share> extend(Share share, SliceRange group, ViewRange range, Wanted all, int moreRows) {
+        if (share.isRepeatable && share.rows.size() + moreRows <= ViewRequest.MAX_ROWS) {
+            return read(group, range, all, share.rows.size() + moreRows);
+        }
+        return read(group, range.following(share.stoppedAt), all, moreRows)
+                .thenApply(next -> new Share(
+                        Stream.concat(share.rows.stream(), next.rows.stream()).toList(), next.stoppedAt, false));
+    }
+
+    private CompletionStage<Share> read(SliceRange group, ViewRange range, Wanted all, int limit) {
+        return ask(group, range, Wanted.rows(limit, all.distinctOffset))
+                .thenApply(reply -> new Share(
+                        reply.rows(), reply.stoppedAt(), all.distinctOffset == NOT_DISTINCT && reply.count() >= limit));
     }
 
     /** Several groups may return the same distinct value. */
@@ -195,11 +269,8 @@ final class ViewAttempt {
         }
     }
 
-    private static Optional<byte[]> firstStop(ViewRange range, List<ViewReply> replies) {
-        return replies.stream()
-                .map(ViewReply::stoppedAt)
-                .filter(position -> position.length > 0)
-                .min(range.order());
+    private static Optional<byte[]> firstStop(ViewRange range, Stream<byte[]> stops) {
+        return stops.filter(position -> position.length > 0).min(range.order());
     }
 
     private static double partOf(SliceRange group) {

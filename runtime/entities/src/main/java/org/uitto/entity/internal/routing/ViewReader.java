@@ -18,7 +18,6 @@ import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.view.KeyCodec;
-import org.uitto.entity.internal.view.MergedPositions;
 import org.uitto.entity.internal.view.ViewCursor;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
@@ -110,7 +109,8 @@ public final class ViewReader<Value> {
                 timeout,
                 attempt -> (start.isPresent()
                                 ? attempt.page(start.get(), limit)
-                                : attempt.page(range, skipCount, limit))
+                                : attempt.page(range, skipCount, limit)
+                                        .thenCompose(found -> attempt.checked(range, found.all(), found)))
                         .thenApply(found -> pageOf(range, found, limit)));
     }
 
@@ -130,7 +130,11 @@ public final class ViewReader<Value> {
     }
 
     public CompletionStage<Long> count(ViewRange range, Options options, Duration timeout) {
-        return run(options, timeout, attempt -> attempt.count(range.withDirection(false)));
+        return run(
+                options,
+                timeout,
+                attempt -> attempt.count(range.withDirection(false))
+                        .thenCompose(count -> attempt.checked(range, List.of(), count)));
     }
 
     public CompletionStage<List<@Nullable Object>> distinct(
@@ -138,15 +142,19 @@ public final class ViewReader<Value> {
         return run(
                 options,
                 timeout,
-                attempt -> attempt.distinct(range.withFurtherPart(), limit).thenApply(found -> {
-                    List<@Nullable Object> parts = new ArrayList<>();
-                    for (ViewReply.Row row : found.rows().stream().limit(limit).toList()) {
-                        int end =
-                                row.position().length - (range.isDescending() ? 0 : 1); // Without ViewRange.AFTER_ALL.
-                        parts.addAll(KeyCodec.decode(Arrays.copyOfRange(row.position(), range.prefix().length, end)));
-                    }
-                    return parts;
-                }));
+                attempt -> attempt.distinct(range.withFurtherPart(), limit)
+                        .thenCompose(found -> attempt.checked(range, List.of(), found))
+                        .thenApply(found -> {
+                            List<@Nullable Object> parts = new ArrayList<>();
+                            for (ViewReply.Row row :
+                                    found.rows().stream().limit(limit).toList()) {
+                                int end = row.position().length
+                                        - (range.isDescending() ? 0 : 1); // Without ViewRange.AFTER_ALL.
+                                parts.addAll(KeyCodec.decode(
+                                        Arrays.copyOfRange(row.position(), range.prefix().length, end)));
+                            }
+                            return parts;
+                        }));
     }
 
     private <T> CompletionStage<T> run(
@@ -191,7 +199,7 @@ public final class ViewReader<Value> {
     }
 
     private ViewRow<Value> decode(ViewRange range, ViewReply.Row row) {
-        byte[] position = range.isMerged() ? MergedPositions.unmerged(row.position()) : row.position();
+        byte[] position = range.unmerged(row.position());
         return new ViewRow<>(ViewKeys.entityIdOf(position, 0), ViewKeys.keyOf(position), values.apply(row.value()));
     }
 }

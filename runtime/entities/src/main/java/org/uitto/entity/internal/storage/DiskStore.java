@@ -70,6 +70,8 @@ public final class DiskStore implements StoredRows.Source {
     private long changeBytes;
 
     private int pendingWriteCount;
+    private long submittedWriteCount;
+    private volatile long startedWriteCount;
     private boolean isInUse;
 
     /** @param differences receives, on any thread, how the records that are read differ from the classes */
@@ -246,8 +248,10 @@ public final class DiskStore implements StoredRows.Source {
     /** Writes the committed state in the background, and runs {@code then} while the store has exactly that state. */
     <T> CompletionStage<T> write(EntityTable table, Function<ChangeWriter.Write, T> then) {
         pendingWriteCount++;
+        long number = ++submittedWriteCount;
         AtomicBoolean isWritten = new AtomicBoolean();
         return copy.submit(() -> {
+                    startedWriteCount = number;
                     ChangeWriter.Write written = writer.write(table);
                     isWritten.set(true);
                     setup.replica().execute(() -> onWritten(table, written));
@@ -260,6 +264,16 @@ public final class DiskStore implements StoredRows.Source {
                         report(StoreException.of(failure));
                     }
                 });
+    }
+
+    /** Returns the number of writes so far, none of which has a later state than the committed one. */
+    public long submittedWriteCount() {
+        return submittedWriteCount;
+    }
+
+    /** Returns the number of writes that a query may see. Thread-safe. */
+    public long startedWriteCount() {
+        return startedWriteCount;
     }
 
     private void onWritten(EntityTable table, ChangeWriter.Write written) {

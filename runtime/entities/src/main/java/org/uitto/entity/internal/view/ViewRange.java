@@ -54,6 +54,11 @@ public record ViewRange(
         return !merged.isEmpty();
     }
 
+    /** Returns the ordinary position of a row that this range has selected. */
+    public byte[] unmerged(byte[] position) {
+        return isMerged() ? MergedPositions.unmerged(position) : position;
+    }
+
     /** Returns the part that has one of the merged prefixes. */
     public ViewRange partWith(byte[] own) {
         ViewRange part = new ViewRange(own, from, until, isDescending);

@@ -25,4 +25,7 @@ public record ViewRequest<Command>(
         implements EntityCommand<Command> {
     public static final int LATEST = 0;
     public static final int COUNT = 0;
+
+    /** The highest limit that a replica follows: a page, and the rows before it that the caller discards. */
+    public static final int MAX_ROWS = 2_500;
 }

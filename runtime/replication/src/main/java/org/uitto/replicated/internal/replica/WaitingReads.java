@@ -268,7 +268,7 @@ final class WaitingReads<Command, Event, State> {
                             batch,
                             number,
                             command.getClass().getName() + " produces no reply, so it cannot be used in a read")
-                    : reply(batch, number, reply.message());
+                    : reply(batch, number, reply.message(), false);
         } catch (RejectionException e) {
             return e.rejection().toResult(number, batch.attempt());
         } catch (SlicesMovedException e) {
@@ -311,17 +311,22 @@ final class WaitingReads<Command, Event, State> {
         try {
             return done.join() instanceof Rejection rejection
                     ? rejection.toResult(number, batch.attempt())
-                    : reply(batch, number, done.join());
+                    : reply(batch, number, done.join(), true);
         } catch (CodecException e) {
             return rejected(batch, number, "The read failed: " + e.getMessage());
         }
     }
 
-    private CommandResult reply(ReadBatch batch, long number, Object message) throws CodecException {
+    private CommandResult reply(ReadBatch batch, long number, Object message, boolean isQuery) throws CodecException {
         if (batch.payload() instanceof LocalCommands) {
             return new RepliedLocally(number, batch.attempt(), message);
         }
-        return new Replied(number, batch.attempt(), limits.reply(message, batch.acceptsChunks(), codec));
+        return new Replied(
+                number,
+                batch.attempt(),
+                isQuery
+                        ? limits.queryReply(message, batch.acceptsChunks(), codec)
+                        : limits.reply(message, batch.acceptsChunks(), codec));
     }
 
     private static Failed rejected(ReadBatch batch, long number, String message) {

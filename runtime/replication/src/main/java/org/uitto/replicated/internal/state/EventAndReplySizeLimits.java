@@ -66,7 +66,15 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
      * @param acceptsChunks whether the proxy supports chunking
      */
     public ByteString reply(Object message, boolean acceptsChunks, ValueCodec codec) throws CodecException {
-        SizeLimit limit = acceptsChunks ? chunkedLimit(replyLimit) : replyLimit;
+        return serialize(message, acceptsChunks ? chunkedLimit(replyLimit) : replyLimit, codec);
+    }
+
+    /** Like {@link #reply}, for a query that has limits of its own, such as a page of a view. */
+    public ByteString queryReply(Object message, boolean acceptsChunks, ValueCodec codec) throws CodecException {
+        return serialize(message, acceptsChunks && isChunkingEnabled ? messages.transportLimit() : replyLimit, codec);
+    }
+
+    private static ByteString serialize(Object message, SizeLimit limit, ValueCodec codec) throws CodecException {
         byte[] value = codec.writeReply(message, limit);
         if (value.length > limit.maxBytes()) {
             throw new CodecException(

@@ -30,6 +30,7 @@ import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -285,9 +286,13 @@ public final class ViewIndex implements RecordChange.Reader {
             return completedFuture(refusal(code, statusOf(view).text()));
         }
         boolean mayHaveFailures = view.mayHaveFailures();
+        long writeCount = store == null ? 0 : store.submittedWriteCount();
         return this.<Object>read(slices, source -> {
             if (!view.isReady) { // The check of the stored rows runs meanwhile.
                 return refusal(ErrorCode.VIEW_BUILDING, view.view + " is being built");
+            } else if (store != null && store.startedWriteCount() > writeCount) {
+                // The store may have a later state than the unwritten rows. The caller repeats the request.
+                return refusal(ErrorCode.VIEW_BUILDING, view.view + " is being written");
             }
             Object reply = scan(view, source, request, mayHaveFailures || view.mayHaveFailures());
             // A split may have ended while the scan waited for its thread.
@@ -315,8 +320,12 @@ public final class ViewIndex implements RecordChange.Reader {
         Function<RowSource, ViewReply> scan = from -> new ViewScan(from, view, request, segmentRows).run(noValue);
         boolean isDistinct = request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT;
         RowSource cached = isDistinct ? source.withSeekCache(view) : source;
-        return (isDistinct || !request.prefixes().isEmpty() ? cached.withSharedIterator(scan) : scan.apply(source))
-                .withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
+        try {
+            return (isDistinct || !request.prefixes().isEmpty() ? cached.withSharedIterator(scan) : scan.apply(source))
+                    .withSkipped(failed.stream().map(ViewReply.Row::entityId).toList());
+        } catch (ReplicationException.Rejected e) {
+            return Rejection.of(String.valueOf(e.getMessage()));
+        }
     }
 
     static String needsUpgrade(int version) {

@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.function.Predicate;
-import org.uitto.entity.ViewQuery;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.KeyCodec;
 import org.uitto.entity.internal.view.MergedPositions;
+import org.uitto.entity.internal.view.QueryPart;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
@@ -19,12 +20,10 @@ import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.entity.internal.view.index.RowSource.Found;
 import org.uitto.kryo.StoredValue;
 
-/** Serves one request for the rows of a view, with a bounded amount of work. Blocks if there is a store, and is used once. */
+/** Serves one request for the rows of a view. Blocks if there is a store, and is used once. */
 final class ViewScan {
+    /** Limits a count and distinct values. A page continues until it is full, because a further request would read another state. */
     private static final int MAX_EXAMINED_ROWS = 10_000;
-
-    /** With one more row, a reply still fits into a message that is not chunked. Only the rest of a tie can exceed that. */
-    private static final int MAX_REPLY_BYTES = 48_000;
 
     private final RowSource source;
     private final ViewState view;
@@ -42,7 +41,6 @@ final class ViewScan {
     private int examinedCount;
     private int tieSize;
     private int count;
-    private int lengthBytes;
     private boolean isStopped;
 
     /** @param segmentRows see {@link StoredRowCounts} */
@@ -57,10 +55,14 @@ final class ViewScan {
         this.isCount = basic.limit() <= ViewRequest.COUNT;
         this.keepsTies = !isCount && request.distinctOffset() == ExtendedViewRequest.NOT_DISTINCT;
         int maxCount = request.maxCount() > 0 ? request.maxCount() : Integer.MAX_VALUE;
-        this.limit = isCount ? maxCount : Math.min(basic.limit(), ViewQuery.MAX_PAGE_ROWS);
+        this.limit = isCount ? maxCount : Math.min(basic.limit(), ViewRequest.MAX_ROWS);
     }
 
-    /** @param noValue the value of a row that stands for a distinct key part */
+    /**
+     * Returns the reply, or throws a {@code Rejected} if the request has a {@linkplain QueryPart part} of the wrong kind.
+     *
+     * @param noValue the value of a row that stands for a distinct key part
+     */
     ViewReply run(StoredValue noValue) {
         if (request.distinctOffset() != ExtendedViewRequest.NOT_DISTINCT) {
             addDistinct(noValue);
@@ -76,7 +78,36 @@ final class ViewScan {
         } else {
             visit(range, !isCount, this::add);
         }
+        // Another group may have rows of another kind, so ViewAttempt checks a type with several.
+        if (source.slices().endSlice() - source.slices().firstSlice() == EntityTypeKey.SLICES) {
+            QueryPart.allOf(range).forEach(this::check);
+        }
         return new ViewReply(view.view.version(), count, rows, isStopped ? lastPosition : new byte[0], List.of());
+    }
+
+    /** A row that has just been replaced also shows the kinds of the view, so this takes the first that it examines. */
+    private void check(QueryPart part) {
+        if (keepsTies
+                && !rows.isEmpty()
+                && part.isConfirmedBy(range.unmerged(rows.get(0).position()))) {
+            return;
+        }
+        List<byte[]> ends = new ArrayList<>();
+        for (byte[] start : part.preceding()) {
+            for (boolean isLast : List.of(false, true)) {
+                int countBefore = ends.size();
+                visit(
+                        QueryPart.rowsAfter(List.of(start)).withDirection(isLast),
+                        false,
+                        found -> !ends.add(found.position()));
+                if (ends.size() == countBefore) {
+                    break;
+                } else if (part.isConfirmedBy(ends.get(countBefore))) {
+                    return;
+                }
+            }
+        }
+        part.requireFits(view.view.name(), ends);
     }
 
     private byte[] keyAt(byte[] position) {
@@ -94,8 +125,7 @@ final class ViewScan {
         }
         boolean isTied = keepsTies && range.areTied(found.position(), lastPosition);
         tieSize = isTied ? tieSize + 1 : 1;
-        boolean isFull = examinedCount++ >= MAX_EXAMINED_ROWS
-                || (found.isCurrent() && (count >= limit || lengthBytes >= MAX_REPLY_BYTES));
+        boolean isFull = (examinedCount++ >= MAX_EXAMINED_ROWS && !keepsTies) || (found.isCurrent() && count >= limit);
         isStopped = isFull && (!isTied || tieSize > ViewRange.MAX_TIE_ROWS);
         if (isStopped) {
             lastPosition = keepsTies && !isTied ? range.endOfTie(lastPosition) : lastPosition;
@@ -106,7 +136,6 @@ final class ViewScan {
         if (found.isCurrent() && !isCount) {
             StoredValue value = found.value().get();
             rows.add(new ViewReply.Row(lastPosition, value));
-            lengthBytes += ViewKeys.PREFIX_BYTES + lastPosition.length + value.lengthBytes();
         }
         return true;
     }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.uitto.log.GroupId;
+import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 
 /**
@@ -26,7 +27,7 @@ record OpenTelemetryTracer(Tracer tracer, LogProgressObserver times, Consumer<Tr
             return Optional.empty();
         }
         span.setAttribute(SpanAttributes.GROUP, group.value());
-        span.setAttribute(SpanAttributes.COMMAND, command.getClass().getName());
+        span.setAttribute(SpanAttributes.COMMAND, ProcedureCall.classNameOf(command));
         return Optional.of(new CallSpan(span, isRead));
     }
 

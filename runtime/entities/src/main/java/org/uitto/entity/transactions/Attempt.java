@@ -1,6 +1,5 @@
 package org.uitto.entity.transactions;
 
-import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,7 +43,7 @@ final class Attempt implements Transaction {
      */
     private record Known(Optional<?> before, String version, Optional<?> value, boolean isWritten) {}
 
-    final ReadSteps reads;
+    private final Reads reads;
     final WriteSteps writes;
     private final TransactionClient client;
 
@@ -56,11 +55,21 @@ final class Attempt implements Transaction {
     /** The entities that have got a command whose result is unknown here. */
     private final Set<Id> commanded = new HashSet<>();
 
-    Attempt(TransactionClient client, Duration timeout, Set<String> completeVersions) {
+    Attempt(TransactionClient client, WriteSteps writes, Reads reads, Set<String> completeVersions) {
         this.client = client;
         this.completeVersions = completeVersions;
-        this.writes = new WriteSteps(client);
-        this.reads = new ReadSteps(client, timeout, writes);
+        this.writes = writes;
+        this.reads = writes.purpose == WriteSteps.Purpose.CLOSURE ? reads : new ProcedureReads(reads, writes);
+    }
+
+    @Override
+    public <Command> EntityRef<Command> entityRefFor(EntityTypeKey<Command> type, String id) {
+        return client.sharding.entityRefFor(type, id);
+    }
+
+    @Override
+    public <Value> ViewQuery<Value> query(View<?, Value> view) {
+        return client.sharding.query(view);
     }
 
     @Override
@@ -112,12 +121,7 @@ final class Attempt implements Transaction {
         });
     }
 
-    private <T> ShardingEnvelope<RecordCommand<T>> getOf(String id) {
-        return new ShardingEnvelope<>(id, new RecordCommand.Get<>(client.noReplyTo()));
-    }
-
-    private static Known known(Object reply) {
-        RecordCommand.Current<?> current = (RecordCommand.Current<?>) reply;
+    private static Known known(RecordCommand.Current<?> current) {
         return new Known(current.value(), current.version(), current.value(), false);
     }
 
@@ -129,7 +133,7 @@ final class Attempt implements Transaction {
         }
         Known known = records.get(id);
         if (known == null) {
-            known = known(reads.ofRecords(type, () -> reads.read(type, getOf(entityId))));
+            known = known(reads.get(type, entityId));
             records.put(id, known);
         } else {
             reads.onRepeatedRead();
@@ -173,7 +177,7 @@ final class Attempt implements Transaction {
             if (ids.size() == limit || rows.size() < rowLimit) {
                 return recordsOf(query.view().typeKey(), ids);
             } else if (rowLimit == ViewQuery.MAX_PAGE_ROWS) {
-                throw reads.tooMany("rows of the " + query.view() + ", which are too few for " + limit + " records,");
+                throw writes.tooMany("rows of the " + query.view() + ", which are too few for " + limit + " records,");
             }
         }
     }
@@ -215,10 +219,7 @@ final class Attempt implements Transaction {
         List<String> unknown = ids.stream()
                 .filter(id -> !records.containsKey(new Id(type, id)))
                 .toList();
-        List<Object> replies = reads.ofRecords(
-                type,
-                () -> reads.readProtected(
-                        type, unknown.stream().map(this::<T>getOf).toList()));
+        List<RecordCommand.Current<?>> replies = reads.getSelected(type, unknown);
         for (int i = 0; i < unknown.size(); i++) {
             records.put(new Id(type, unknown.get(i)), known(replies.get(i)));
         }

@@ -15,6 +15,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
+import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
@@ -31,7 +32,7 @@ import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.text.internal.Durations;
 
 /** Runs the reads of one attempt, and keeps the steps that check them at its commit. Not thread-safe. */
-final class ReadSteps {
+final class ReadSteps implements Reads {
     private static final byte[] NOT_COMPARED = {};
     private static final TransactionSender.HeaderFactory READ =
             TransactionKey.NONE.reading(Transact.Mode.READ, List.of());
@@ -66,7 +67,8 @@ final class ReadSteps {
      * Ends a function that keeps reading the same records. Values from different moments can form a cycle that no state
      * had, and no limit counts such reads. The reads are checked whenever the count has doubled.
      */
-    void onRepeatedRead() {
+    @Override
+    public void onRepeatedRead() {
         if (++repeatedReadCount < MANY_REPEATED_READS) {
             return;
         } else if (conflict == null && Long.bitCount(repeatedReadCount) == 1 && checkedStepCount < steps.size()) {
@@ -100,7 +102,8 @@ final class ReadSteps {
     }
 
     /** Returns the reply to a command, which the commit must get again. */
-    Object read(EntityTypeKey<?> type, EntityCommand<?> command) {
+    @Override
+    public Object read(EntityTypeKey<?> type, EntityCommand<?> command) {
         writes.requireRoom(steps.size(), "reads");
         TransactionStep step = client.step(type, command);
         TransactionOutcome outcome = await(send(step));
@@ -132,7 +135,7 @@ final class ReadSteps {
      * Runs a read of records. Only the leader knows whether their type has records, and Uitto 0.7 has no code for that.
      * The failure of any other handler names the class of the command, which is part of the protocol.
      */
-    <T> T ofRecords(EntityTypeKey<?> type, Supplier<T> read) {
+    private <T> T ofRecords(EntityTypeKey<?> type, Supplier<T> read) {
         try {
             return read.get();
         } catch (ReplicationException.Rejected e) {
@@ -145,16 +148,27 @@ final class ReadSteps {
         }
     }
 
-    /** Returns the replies to commands for entities that a query protects. */
-    List<Object> readProtected(EntityTypeKey<?> type, List<? extends EntityCommand<?>> commands) {
-        List<Object> replies = new ArrayList<>(commands.size());
-        for (int first = 0; first < commands.size(); first += MAX_PARALLEL_READS) {
+    private ShardingEnvelope<?> getOf(String id) {
+        return new ShardingEnvelope<>(id, new RecordCommand.Get<>(client.noReplyTo()));
+    }
+
+    @Override
+    public RecordCommand.Current<?> get(EntityTypeKey<?> type, String id) {
+        return (RecordCommand.Current<?>) ofRecords(type, () -> read(type, getOf(id)));
+    }
+
+    /** The query protects them, so the commit does not repeat these reads. */
+    @Override
+    public List<RecordCommand.Current<?>> getSelected(EntityTypeKey<?> type, List<String> ids) {
+        List<RecordCommand.Current<?>> replies = new ArrayList<>(ids.size());
+        for (int first = 0; first < ids.size(); first += MAX_PARALLEL_READS) {
             List<CompletionStage<TransactionOutcome>> sent =
-                    commands.subList(first, Math.min(commands.size(), first + MAX_PARALLEL_READS)).stream()
-                            .map(command -> send(client.step(type, command)))
+                    ids.subList(first, Math.min(ids.size(), first + MAX_PARALLEL_READS)).stream()
+                            .map(id -> send(client.step(type, getOf(id))))
                             .toList();
-            await(StageResults.all(sent))
-                    .forEach(outcome -> replies.add(outcome.values().get(0)));
+            for (TransactionOutcome outcome : ofRecords(type, () -> await(StageResults.all(sent)))) {
+                replies.add((RecordCommand.Current<?>) outcome.values().get(0));
+            }
         }
         return replies;
     }
@@ -175,7 +189,8 @@ final class ReadSteps {
     }
 
     /** Runs a query and protects its range. Without a limit, it must have at most one page. */
-    <Value> List<ViewRow<Value>> rows(ViewQuery<Value> given, OptionalInt limit) {
+    @Override
+    public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> given, OptionalInt limit) {
         ViewRange range = given.rangeInTransaction();
         ViewQuery<Value> query = given.withConsistency(Consistency.linearizable());
         View<?, ?> view = query.view();
@@ -186,7 +201,7 @@ final class ReadSteps {
                 && (limit.isPresent()
                         || !await(query.page(1, page.next(), timeout)).rows().isEmpty());
         if (hasMore && limit.isEmpty()) {
-            throw tooMany("rows of the " + view);
+            throw writes.tooMany("rows of the " + view);
         }
         byte[] lastKey = hasMore ? rows.get(rows.size() - 1).key().toBytes() : NOT_COMPARED;
         protect(
@@ -198,7 +213,8 @@ final class ReadSteps {
     }
 
     /** Lists all entities of a type, and protects the whole type. */
-    List<String> entityIds(EntityTypeKey<?> type) {
+    @Override
+    public List<String> entityIds(EntityTypeKey<?> type) {
         RangeCommand.Mark mark = watch(type);
         Set<String> ids = new TreeSet<>();
         Optional<String> next = Optional.empty();
@@ -207,21 +223,16 @@ final class ReadSteps {
             ids.addAll(page.entityIds());
             next = page.next();
             if (ids.size() > ViewQuery.MAX_PAGE_ROWS) {
-                throw tooMany("records of " + type.name());
+                throw writes.tooMany("records of " + type.name());
             }
         } while (next.isPresent());
         protect(type, mark, Optional.empty(), List.of());
         return List.copyOf(ids);
     }
 
-    RuntimeException tooMany(String subject) {
-        return writes.abort(new IllegalStateException(
-                "A transaction cannot read more than " + ViewQuery.MAX_PAGE_ROWS + " " + subject
-                        + " at once. Use list with a limit; see \"Large cascades\" in docs/guide/transactions.md."));
-    }
-
     /** Returns the owner of a unique key, and protects that result. */
-    Optional<String> lookup(Unique<?> unique, Key key) {
+    @Override
+    public Optional<String> lookup(Unique<?> unique, Key key) {
         var lookup = new UniqueCommand.Lookup<>(
                 unique.name(), unique.version(), key.toBytes(), client.<UniqueCommand.Owner>noReplyTo());
         UniqueCommand.Owner owner = (UniqueCommand.Owner) read(unique.typeKey(), lookup);

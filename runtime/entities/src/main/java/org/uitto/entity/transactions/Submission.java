@@ -35,7 +35,7 @@ record Submission<Reply>(
     }
 
     void send() {
-        WriteSteps writes = new WriteSteps(client);
+        WriteSteps writes = new WriteSteps(client, WriteSteps.Purpose.CLOSURE);
         Pending<Reply> reply;
         TransactionSender.HeaderFactory header;
         try {

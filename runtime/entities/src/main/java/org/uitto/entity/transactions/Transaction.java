@@ -11,12 +11,14 @@ import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
+import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
 
 /**
- * One attempt of {@link Transactions#run}. Each read waits for the leader, and is checked again at the commit. Valid only inside the function; not thread-safe.
+ * The reads and writes of a {@link Procedure}, or of one attempt of {@link Transactions#run}. In the latter, each read
+ * waits for the leader, and is checked again at the commit. Valid only inside the function; not thread-safe.
  *
  * <p>{@link #get} sees the attempt's own writes to records. Any other read throws an {@link IllegalStateException} after a write that could change its result.
  *
@@ -25,6 +27,16 @@ import org.uitto.entity.records.RecordCommand;
  */
 @DoNotInherit
 public interface Transaction extends Writes {
+    /** Returns an entity for {@link #read}, {@link #write} or {@link #tell}. */
+    default <Command> EntityRef<Command> entityRefFor(EntityTypeKey<Command> type, String id) {
+        throw new UnsupportedOperationException("Only the transactions of Uitto implement this method");
+    }
+
+    /** Returns the query of all rows of a view, to be narrowed and passed to {@link #list} or {@link #rows}. */
+    default <Value> ViewQuery<Value> query(View<?, Value> view) {
+        throw new UnsupportedOperationException("Only the transactions of Uitto implement this method");
+    }
+
     /** Runs a command that persists nothing. The transaction commits only if its reply is still the same. */
     <Command, Reply> Reply read(EntityRef<Command> entity, Function<ActorRef<Reply>, Command> command);
 

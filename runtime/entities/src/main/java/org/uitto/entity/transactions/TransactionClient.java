@@ -1,13 +1,18 @@
 package org.uitto.entity.transactions;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -20,8 +25,10 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.idempotency.ResultCodec;
+import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionScope;
 
 /** The shared state of the transactions of one process. Thread-safe. */
@@ -41,6 +48,19 @@ final class TransactionClient implements Extension {
     final Duration defaultTimeout;
     final TransactionSender sender;
     final ResultCodec results;
+    final KryoCodec kryo;
+    final ProcedureCodec procedures;
+    final TransactionCounters counters;
+
+    /** Spares the threads of replicas the lock of {@link #results}. */
+    final ResultCodec resultsOnReplicas;
+
+    /** Starts at random, so that the calls of different processes do not share mailboxes. */
+    final AtomicLong callNumbers = new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 40));
+
+    /** The entity types that the calls which a replica has served have used so far. */
+    final Map<ProcedureCaller.Kind, List<EntityTypeKey<?>>> typesOfCalls = new ConcurrentHashMap<>();
+
     final EntityTurns turns = new EntityTurns();
     final Executor callbacks;
     private final ActorRef<Object> noReplyTo;
@@ -58,6 +78,10 @@ final class TransactionClient implements Extension {
                 .plus(TIMEOUT_MARGIN);
         this.sender = new TransactionSender(node, defaultTimeout);
         this.results = new ResultCodec(system);
+        this.resultsOnReplicas = new ResultCodec(system);
+        this.kryo = KryoCodec.get(system);
+        this.procedures = new ProcedureCodec(kryo);
+        this.counters = TransactionCounters.of(system);
         this.callbacks = system.classicSystem().dispatchers().lookup("uitto.callback-dispatcher");
         this.noReplyTo = system.ignoreRef();
     }
@@ -73,11 +97,11 @@ final class TransactionClient implements Extension {
 
     /** Waits for at most {@code limit}, and returns whether {@code future} is complete. A simulation runs other code on this thread meanwhile. */
     boolean waitFor(CompletableFuture<?> future, Duration limit) {
-        boolean wasInside = TransactionScope.set(false);
+        TransactionScope outer = TransactionScope.OUTSIDE.enter();
         try {
             waiter.accept(future, limit);
         } finally {
-            TransactionScope.set(wasInside);
+            outer.enter();
         }
         return future.isDone();
     }

@@ -35,13 +35,16 @@ record TransactionKey(String key, long fingerprint) {
     /** Returns the header of a commit. */
     TransactionSender.HeaderFactory committing(
             List<byte[]> hashes, WriteSteps writes, @Nullable Object result, ResultCodec codec) {
-        int resultStep = writes.stepOf(result);
-        byte[] bytes = isPresent() ? encode(result, codec) : NO_RESULT;
+        return committing(hashes, writes.stepOf(result), isPresent() ? encode(result, codec) : NO_RESULT);
+    }
+
+    /** Likewise for a result that is {@linkplain #encode encoded}. */
+    TransactionSender.HeaderFactory committing(List<byte[]> hashes, int resultStep, byte[] bytes) {
         return replyTo ->
                 new Transact.Header(Transact.Mode.COMMIT, hashes, key, fingerprint, resultStep, bytes, replyTo);
     }
 
-    private static byte[] encode(@Nullable Object result, ResultCodec codec) {
+    static byte[] encode(@Nullable Object result, ResultCodec codec) {
         if (result instanceof Pending<?> pending) {
             return new byte[] {pending.isTell ? DONE : REPLY};
         }

@@ -19,12 +19,19 @@ final class TransactionRun<R> {
     private final TransactionClient client;
     private final TransactionKey key;
     private final Duration timeout;
+    private final WriteSteps.Purpose purpose;
     private final Function<Transaction, R> function;
     private final long startNanos;
     private final Set<String> completeVersions = new HashSet<>();
     private EntityTurns.@Nullable Turn turn;
 
-    TransactionRun(TransactionClient client, TransactionKey key, Duration timeout, Function<Transaction, R> function) {
+    TransactionRun(
+            TransactionClient client,
+            TransactionKey key,
+            Duration timeout,
+            WriteSteps.Purpose purpose,
+            Function<Transaction, R> function) {
+        this.purpose = purpose;
         this.client = client;
         this.key = key;
         this.timeout = timeout;
@@ -54,22 +61,24 @@ final class TransactionRun<R> {
 
     private R attempts() {
         while (true) {
-            Attempt attempt = new Attempt(client, timeout, completeVersions);
+            WriteSteps writes = new WriteSteps(client, purpose);
+            ReadSteps reads = new ReadSteps(client, timeout, writes);
+            Attempt attempt = new Attempt(client, writes, reads, completeVersions);
             R result = null;
             TransactionOutcome outcome = null;
             try {
                 result = attempt.writes.collect(() -> function.apply(attempt));
             } catch (Throwable thrown) {
-                outcome = excuseFor(ApplicationExceptionPolicy.contain(thrown), attempt);
+                outcome = excuseFor(ApplicationExceptionPolicy.contain(thrown), reads);
                 if (outcome == null) {
                     throw thrown;
                 }
             }
-            outcome = outcome == null ? commit(attempt, result) : outcome;
+            outcome = outcome == null ? commit(reads, writes, result) : outcome;
             if (outcome.kind() == TransactionOutcome.Kind.REPEATED) {
                 return TransactionKey.resultOf(outcome, client.results);
             } else if (outcome.kind() == TransactionOutcome.Kind.CONFLICT) {
-                awaitTurn(attempt.reads.subjectOf(outcome));
+                awaitTurn(reads.subjectOf(outcome));
             } else if (!needsNoCopy(outcome, attempt)) {
                 complete(attempt, outcome);
                 return nullable(result);
@@ -91,30 +100,30 @@ final class TransactionRun<R> {
     }
 
     /** Returns the conflict or the stored outcome because of which a failure of the function does not count; null if it does. */
-    private @Nullable TransactionOutcome excuseFor(Throwable failure, Attempt attempt) {
-        if (attempt.reads.conflict != null) {
-            return attempt.reads.conflict;
+    private @Nullable TransactionOutcome excuseFor(Throwable failure, ReadSteps reads) {
+        if (reads.conflict != null) {
+            return reads.conflict;
         } else if (failure instanceof ReplicationException && !(failure instanceof ReplicationException.Rejected)) {
             return null; // The log is unavailable.
-        } else if (attempt.reads.steps.isEmpty()) {
+        } else if (reads.steps.isEmpty()) {
             return lookUp(true);
         }
         // Even a single read may have led to a later one that has failed.
-        TransactionOutcome outcome = check(attempt);
+        TransactionOutcome outcome = check(reads);
         return outcome.kind() == TransactionOutcome.Kind.DONE ? null : outcome;
     }
 
-    private TransactionOutcome check(Attempt attempt) {
-        return client.awaitRead(attempt.reads.check(key), timeout);
+    private TransactionOutcome check(ReadSteps reads) {
+        return client.awaitRead(reads.check(key), timeout);
     }
 
-    private TransactionOutcome commit(Attempt attempt, @Nullable R result) {
-        if (attempt.writes.steps.isEmpty() && !key.isPresent()) {
-            return attempt.reads.isAtomic() ? TransactionOutcome.done(List.of()) : check(attempt);
+    private TransactionOutcome commit(ReadSteps reads, WriteSteps writes, @Nullable R result) {
+        if (writes.steps.isEmpty() && !key.isPresent()) {
+            return reads.isAtomic() ? TransactionOutcome.done(List.of()) : check(reads);
         }
-        List<TransactionStep> steps = new ArrayList<>(attempt.reads.steps);
-        steps.addAll(attempt.writes.steps);
-        var header = key.committing(attempt.reads.hashes, attempt.writes, result, client.results);
+        List<TransactionStep> steps = new ArrayList<>(reads.steps);
+        steps.addAll(writes.steps);
+        var header = key.committing(reads.hashes, writes, result, client.results);
         return client.await(
                 steps.isEmpty()
                         ? client.sender.sendKey(header, timeout)

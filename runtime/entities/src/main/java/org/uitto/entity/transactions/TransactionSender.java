@@ -29,6 +29,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.transactions.LogRoutes.Route;
+import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.InPart;
@@ -37,6 +38,7 @@ import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -53,6 +55,16 @@ final class TransactionSender {
     /** Creates the header of a request. */
     interface HeaderFactory {
         Transact.Header with(ActorRef<TransactionOutcome> replyTo);
+
+        /** Returns the message. That of a procedure only names the parts of the steps. */
+        default Object request(List<InPart> steps, ActorRef<TransactionOutcome> replyTo) {
+            return new Transact(with(replyTo), steps);
+        }
+
+        /** Returns null if the leader must handle it as a command. */
+        default @Nullable Consistency level() {
+            return null;
+        }
     }
 
     /** @param number its place among the requests of this process */
@@ -237,9 +249,12 @@ final class TransactionSender {
 
     private void ask(String log, List<InPart> steps, Request request, CompletableFuture<TransactionOutcome> result) {
         long startNanos = node.nanoTime();
+        Consistency level = request.header.level();
         AskPattern.<Object, TransactionOutcome>ask(
                         node.ref(log),
-                        replyTo -> new Transact(request.header.with(replyTo), steps),
+                        replyTo -> level == null
+                                ? request.header.request(steps, replyTo)
+                                : new ReadOnlyRequest(level, request.header.request(steps, replyTo)),
                         request.timeout,
                         node.system().scheduler())
                 .whenCompleteAsync(
@@ -306,6 +321,12 @@ final class TransactionSender {
      */
     CompletionStage<Optional<TransactionOutcome>> lookUp(HeaderFactory header, boolean isFresh, Duration timeout) {
         return logs(isFresh, timeout).thenCompose(groups -> lookUpIn(groups, header, timeout));
+    }
+
+    /** Like {@link #lookUp}, but asks no log if there is only one, because that gets the key with the request. */
+    CompletionStage<Optional<TransactionOutcome>> lookUpAmongSeveral(HeaderFactory header, Duration timeout) {
+        return logs(false, timeout)
+                .thenCompose(groups -> lookUpIn(groups.size() > 1 ? groups : List.of(), header, timeout));
     }
 
     private CompletionStage<Optional<TransactionOutcome>> lookUpIn(

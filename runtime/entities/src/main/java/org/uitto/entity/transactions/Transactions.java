@@ -1,6 +1,7 @@
 package org.uitto.entity.transactions;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -11,6 +12,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.internal.effect.KeyScope;
 import org.uitto.replicated.internal.effect.KeyedCommand;
@@ -90,7 +92,7 @@ public final class Transactions {
         return new Transactions(client, timeout, idempotencyKey, requestFingerprint);
     }
 
-    /** The results of the two methods differ in form, so neither repeats the other. */
+    /** The results of the methods differ in form, so none repeats another. */
     private TransactionKey keyFor(String method) {
         return key.isEmpty()
                 ? TransactionKey.NONE
@@ -104,6 +106,38 @@ public final class Transactions {
             throw new IllegalStateException(
                     "Transactions cannot be nested. Pass tx to the code that starts this one, or start it afterwards.");
         }
+    }
+
+    /**
+     * Runs a procedure on the leader of its log, and commits its writes, without blocking. It takes one round trip and
+     * has no conflicts. It sees everything that was acknowledged before the call, but is not ordered with other
+     * requests that are in flight.
+     *
+     * @throws InvalidArgumentException for a lambda, an anonymous class or a field that is not serializable
+     */
+    public <R> CompletionStage<R> call(Procedure<R> procedure) {
+        requireNotNested();
+        return new ProcedureCaller<>(client, keyFor("call"), timeout, procedure, null).start();
+    }
+
+    /** Like {@link #read(Consistency, Procedure)}, linearizably. */
+    public <R> CompletionStage<R> read(Procedure<R> procedure) {
+        return read(Consistency.linearizable(), procedure);
+    }
+
+    /**
+     * Runs a procedure that writes nothing on the nearest replica, without blocking. It sees one moment of the log,
+     * which is as fresh as {@code level}.
+     *
+     * @throws InvalidArgumentException as {@link #call} does, or if this instance has an idempotency key
+     */
+    public <R> CompletionStage<R> read(Consistency level, Procedure<R> procedure) {
+        requireNotNested();
+        if (!key.isEmpty()) {
+            throw new InvalidArgumentException("A read stores nothing, so it cannot have an idempotency key. Use call");
+        }
+        return new ProcedureCaller<>(client, TransactionKey.NONE, timeout, procedure, Objects.requireNonNull(level))
+                .start();
     }
 
     /**
@@ -138,7 +172,7 @@ public final class Transactions {
                     "A handler or a side effect cannot run a transaction, because its log handles nothing while it waits."
                             + " Use thenSend, or run the transaction in the caller; see docs/guide/transactions.md.");
         }
-        return new TransactionRun<>(client, keyFor("run"), timeout, function).run();
+        return new TransactionRun<>(client, keyFor("run"), timeout, WriteSteps.Purpose.CLOSURE, function).run();
     }
 
     /** Calls {@link #run} on a thread of {@code executor}, which it blocks. */

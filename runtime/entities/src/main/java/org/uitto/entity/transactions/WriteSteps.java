@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.ViewQuery;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.ReplicationException;
@@ -23,6 +24,15 @@ import org.uitto.replicated.internal.part.TransactionScope;
 
 /** The writes of one attempt, and their replies. Not thread-safe. */
 final class WriteSteps implements Writes {
+    /** The method whose function adds the steps. */
+    enum Purpose {
+        /** {@code run} or {@code submit}. */
+        CLOSURE,
+        CALL,
+        READ
+    }
+
+    final Purpose purpose;
     final List<TransactionStep> steps = new ArrayList<>(4);
     private final List<Pending<?>> replies = new ArrayList<>(4);
     private final TransactionClient client;
@@ -32,7 +42,8 @@ final class WriteSteps implements Writes {
     /** Why a step is missing. The attempt must not commit without it, even if its function catches this. */
     private volatile @Nullable RuntimeException failure;
 
-    WriteSteps(TransactionClient client) {
+    WriteSteps(TransactionClient client, Purpose purpose) {
+        this.purpose = purpose;
         this.client = client;
     }
 
@@ -60,6 +71,10 @@ final class WriteSteps implements Writes {
 
     <Command, Reply> Pending<Reply> add(EntityTypeKey<Command> type, String id, Command command, boolean isTell) {
         requireOpen();
+        if (purpose == Purpose.READ) {
+            throw abort(new IllegalStateException("The procedure had no effect, because it writes to "
+                    + TransactionStep.describe(type, id) + ", but was passed to read. Use call."));
+        }
         requireRoom(steps.size(), "writes");
         steps.add(client.step(type, new ShardingEnvelope<>(id, command)));
         Pending<Reply> reply = new Pending<>(isTell);
@@ -72,6 +87,11 @@ final class WriteSteps implements Writes {
             throw abort(new IllegalStateException("A transaction can have at most " + MAX_STEPS + " " + kind
                     + ". Divide the work into several; see \"Large cascades\" in docs/guide/transactions.md."));
         }
+    }
+
+    RuntimeException tooMany(String subject) {
+        return abort(new IllegalStateException("A transaction cannot read more than " + ViewQuery.MAX_PAGE_ROWS + " "
+                + subject + " at once. Use list with a limit; see \"Large cascades\" in docs/guide/transactions.md."));
     }
 
     void requireOpen() {
@@ -92,7 +112,9 @@ final class WriteSteps implements Writes {
 
     /** Runs the function of the transaction, after which no step can be added. */
     <R> R collect(Supplier<R> function) {
-        boolean wasInside = TransactionScope.set(true);
+        TransactionScope own =
+                purpose == Purpose.CLOSURE ? TransactionScope.CLOSURE : TransactionScope.ofProcedure(this::abort);
+        TransactionScope outer = own.enter();
         try {
             R result = function.get();
             RuntimeException caught = failure;
@@ -116,7 +138,7 @@ final class WriteSteps implements Writes {
             }
             throw thrown;
         } finally {
-            TransactionScope.set(wasInside);
+            outer.enter();
             isClosed = true;
         }
     }
@@ -137,7 +159,9 @@ final class WriteSteps implements Writes {
     /** Passes on the replies of a commit, or throws its refusal. */
     void complete(TransactionOutcome outcome) {
         if (outcome.kind() == TransactionOutcome.Kind.REFUSED) {
-            throw refusal(outcome.header().step(), outcome.values().get(0));
+            int step = outcome.header().step();
+            Object reply = outcome.values().get(0);
+            throw refusal(describeRefusal(step, reply), step, reply);
         }
         for (int i = 0; i < replies.size(); i++) {
             replies.get(i).complete(outcome.values().get(i));
@@ -145,7 +169,7 @@ final class WriteSteps implements Writes {
     }
 
     /** Quotes no reply that may be a state. */
-    private ReplicationException refusal(int index, Object reply) {
+    String describeRefusal(int index, Object reply) {
         TransactionStep step = steps.get(index);
         Object command = ((ShardingEnvelope<?>) step.command()).message();
         String reason;
@@ -156,10 +180,12 @@ final class WriteSteps implements Writes {
         } else {
             reason = "it has persisted nothing, and has not replied with StatusReply.success";
         }
+        return "The transaction had no effect, because " + step.target() + " has refused "
+                + command.getClass().getName() + ": " + reason + ".";
+    }
+
+    static ReplicationException refusal(String message, int index, Object reply) {
         return new ReplicationException.Refused(
-                "The transaction had no effect, because " + step.target() + " has refused "
-                        + command.getClass().getName() + ": " + reason + ".",
-                index,
-                reply == TransactionOutcome.NoReply.INSTANCE ? Optional.empty() : Optional.of(reply));
+                message, index, reply == TransactionOutcome.NoReply.INSTANCE ? Optional.empty() : Optional.of(reply));
     }
 }

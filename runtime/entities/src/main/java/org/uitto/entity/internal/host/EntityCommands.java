@@ -38,6 +38,7 @@ import org.uitto.entity.internal.routing.SplitCommand.ReleaseSlices;
 import org.uitto.entity.internal.routing.SplitCommand.UpdateSplit;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
+import org.uitto.entity.internal.transaction.OpenPart;
 import org.uitto.entity.internal.transaction.RangeCommand;
 import org.uitto.entity.internal.unique.UniqueCommand;
 import org.uitto.entity.internal.unique.UniqueRequests;
@@ -112,6 +113,7 @@ public final class EntityCommands {
                 RangeCommand.Watch.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onRange);
         this.<RangeCommand.Check<Object>>define(
                 RangeCommand.Check.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onRange);
+        this.<OpenPart<Object>>define(OpenPart.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onOpen);
         defineSplits();
         defineMoves();
         defineRebuilds();

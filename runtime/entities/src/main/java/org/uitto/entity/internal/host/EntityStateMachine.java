@@ -31,6 +31,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.entity.internal.timers.EntityTimers;
+import org.uitto.entity.internal.transaction.OpenPart;
 import org.uitto.entity.internal.transaction.RangeCommand;
 import org.uitto.entity.internal.transaction.RecentChanges;
 import org.uitto.entity.internal.unique.UniqueCommand;
@@ -249,6 +250,12 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         splits.readableUpTo(entities, EntityTypeKey.SLICES); // Rejects it once the type has moved.
         return Objects.requireNonNull(recentChanges, "Only a leader checks queries")
                 .handle(entities, command);
+    }
+
+    Decision<EntityEvent, EntityTable> onOpen(EntityTable entities, OpenPart<Command> open) {
+        splits.readableUpTo(entities, EntityTypeKey.SLICES); // Rejects it once the type has moved.
+        return Decision.of(
+                entities, List.of(new Step.Reply(open.replyTo().unsafeUpcast(), definition.hostedClasses.get(0))));
     }
 
     /** The new group of a split does not know the restores of its parent, to which a {@link RestoreAware} entity may still have to react. */

@@ -28,6 +28,7 @@ import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.TransactionScope;
 import org.uitto.replicated.internal.protocol.ProxyInput.LocalToken;
 import org.uitto.replicated.internal.proxy.CommandRouter;
 import org.uitto.text.internal.Durations;
@@ -83,7 +84,12 @@ public final class EntityTypeRouter {
         this.node = node;
         this.key = key;
         this.reader = new LayoutReader(node, key);
-        node.ref(key.group());
+        TransactionScope outer = TransactionScope.OUTSIDE.enter(); // A procedure may be the first to use the type.
+        try {
+            node.ref(key.group());
+        } finally {
+            outer.enter();
+        }
         this.router = new CommandRouter(node.system(), key.group(), node::nanoTime, this::startQuery, this::refresh);
     }
 
@@ -389,6 +395,7 @@ public final class EntityTypeRouter {
      * @return fails with the unwrapped cause, like an ask
      */
     public <T> CompletionStage<T> ask(Duration timeout, BiFunction<GroupLayout, Duration, CompletionStage<T>> request) {
+        TransactionScope.requireNoProcedure("the entity type", key.name());
         Request<T> running = new Request<>(timeout, request);
         GroupLayout known = layout;
         if (known != null) {
@@ -404,6 +411,7 @@ public final class EntityTypeRouter {
     /** Like {@link #ask}, for the group that has all entities. As long as that is the first one, this needs no layout. */
     public <T> CompletionStage<T> askOnlyGroup(
             Duration timeout, BiFunction<String, Duration, CompletionStage<T>> request) {
+        TransactionScope.requireNoProcedure("the entity type", key.name());
         long startNanos = node.nanoTime();
         GroupLayout known = layout;
         return request.apply(GroupLayout.nameOf(key, known == null ? 0 : known.ownerOf(0)), timeout)

@@ -199,7 +199,6 @@ public final class ViewReader<Value> {
     }
 
     private ViewRow<Value> decode(ViewRange range, ViewReply.Row row) {
-        byte[] position = range.unmerged(row.position());
-        return new ViewRow<>(ViewKeys.entityIdOf(position, 0), ViewKeys.keyOf(position), values.apply(row.value()));
+        return row.decode(range, values.apply(row.value()));
     }
 }

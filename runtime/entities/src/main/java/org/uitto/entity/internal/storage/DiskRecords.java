@@ -81,6 +81,18 @@ public record DiskRecords(DiskStore store, EntityMap<StoredEntity> changes, long
         return indexes.counts.of(slice) == 0 ? null : entity(slice, id).record;
     }
 
+    /** Like {@link #find} for several entities, but blocks, on any thread. The store may be newer than this version. */
+    public List<@Nullable EntityRecord> readAll(List<String> ids) {
+        List<@Nullable EntityRecord> records = store.storedRecords(ids);
+        for (int i = 0; i < ids.size(); i++) {
+            StoredEntity changed = changes.find(store.key.sliceOf(ids.get(i)), ids.get(i));
+            if (changed != null) {
+                records.set(i, changed.record);
+            }
+        }
+        return records;
+    }
+
     @Override
     public @Nullable ImportOffset importOf(int slice, String id) {
         return entity(slice, id).importOffset;

@@ -165,6 +165,11 @@ public final class DiskStore implements StoredRows.Source {
         if (!UniqueRows.isReadDirectly(subject)) {
             provider.onBlockingRead(subject + " of " + setup.group());
         }
+        return readOnReplica(query);
+    }
+
+    /** Reads the store on the replica's thread, and so blocks it. */
+    public <T> T readOnReplica(Function<StoreView, T> query) {
         try {
             return copy.read(query);
         } catch (StoreException e) {
@@ -223,6 +228,21 @@ public final class DiskStore implements StoredRows.Source {
                     }
                     then.run();
                 }));
+    }
+
+    void loadNow(EntityTable table, List<Object> keys) {
+        readOnReplica(view -> {
+            loaded.loadNow(view, table, keys);
+            return true;
+        });
+    }
+
+    /** Reads the records of these entities in the store, with null for none. Blocks; thread-safe. */
+    List<@Nullable EntityRecord> storedRecords(List<String> ids) {
+        List<@Nullable EntityRecord> records = new ArrayList<>(ids.size());
+        copy.read(view -> loaded.read(view, List.copyOf(ids)))
+                .forEach(entry -> records.add(((StoredEntity) entry.getValue()).record));
+        return records;
     }
 
     EntityTable trim(EntityTable table) {

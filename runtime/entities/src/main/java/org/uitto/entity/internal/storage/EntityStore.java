@@ -210,6 +210,11 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     @Override
+    public void loadNow(EntityTable table, List<?> commands) {
+        table.disk().store().loadNow(table, keysOf(table, commands));
+    }
+
+    @Override
     public CompletionStage<Saved> save(EntityTable table, String folder) {
         DiskStore store = table.disk().store();
         if (!context.hasFourthVersion() && !hasOpenedCheckpoint) {

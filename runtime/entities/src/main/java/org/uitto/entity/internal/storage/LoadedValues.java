@@ -87,6 +87,19 @@ final class LoadedValues {
                 });
     }
 
+    /** Like {@link #load}, but blocks, and evicts nothing. */
+    void loadNow(StoreView view, EntityTable table, List<Object> keys) {
+        List<Object> missing = new ArrayList<>();
+        for (Object key : keys.stream().filter(each -> !isLoaded(table, each)).toList()) {
+            if (key instanceof PageQuery query) {
+                add(Map.entry(key, StoredIds.read(view, table.disk(), query)));
+            } else {
+                missing.add(key);
+            }
+        }
+        read(view, missing).forEach(this::add);
+    }
+
     /** Reads entities and rows. Blocks; thread-safe. */
     List<Map.Entry<Object, Object>> read(StoreView view, List<Object> keys) {
         List<byte[]> storeKeys = new ArrayList<>(keys.size());

@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.ArrayList;
 import java.util.List;
+import org.uitto.entity.ViewRow;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoSerializable;
@@ -31,6 +32,12 @@ public record ViewReply(int version, int count, List<Row> rows, byte[] stoppedAt
     public record Row(byte[] position, StoredValue value) {
         public String entityId() {
             return ViewKeys.entityIdOf(position, 0);
+        }
+
+        /** Returns this row of a query for {@code range}, with its deserialized value. */
+        public <Value> ViewRow<Value> decode(ViewRange range, Value decoded) {
+            byte[] plain = range.unmerged(position);
+            return new ViewRow<>(ViewKeys.entityIdOf(plain, 0), ViewKeys.keyOf(plain), decoded);
         }
     }
 

@@ -186,7 +186,8 @@ final class ExceptionCodec {
             return new ThrowableNotSerializableException(Objects.requireNonNullElse(message, "null"), name, cause);
         }
         List<FieldModel> fields = fieldsOf(type);
-        Throwable exception = ExceptionBuilder.create(type, message, cause, false);
+        Throwable exception = ExceptionBuilder.create(type, message, cause, true);
+        exception.setStackTrace(new StackTraceElement[0]); // The caller of a procedure sets its frames.
         Map<FieldModel, Input> matched = match(fields, values);
         for (FieldModel field : fields) {
             Input value = matched.get(field);

@@ -52,9 +52,7 @@ public final class ResultCodec {
             return codec().writeReply(result, LIMIT);
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             throw new IllegalStateException(
-                    "The transaction had no effect, because its idempotency key cannot store its result. "
-                            + e.getMessage(),
-                    e);
+                    "The transaction had no effect, because its result must be serializable. " + e.getMessage(), e);
         }
     }
 
@@ -63,7 +61,7 @@ public final class ResultCodec {
             return codec().readReply(ByteString.fromArray(bytes));
         } catch (CodecException e) {
             throw new ReplicationException.AlreadyHandled(
-                    "The transaction with this idempotency key has taken effect before, but this process cannot read its result. "
+                    "The transaction has taken effect, now or with the same idempotency key before, but this process cannot read its result. "
                             + e.getMessage());
         }
     }

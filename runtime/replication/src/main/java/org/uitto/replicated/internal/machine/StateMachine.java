@@ -69,6 +69,11 @@ public interface StateMachine<Command, Event, State> {
         return null;
     }
 
+    /** Returns null unless this is a shared log. */
+    default @Nullable CallHandler<State> calls() {
+        return null;
+    }
+
     /** Returns null if the state is always on the heap. */
     default @Nullable StateStore<State> store() {
         return null;

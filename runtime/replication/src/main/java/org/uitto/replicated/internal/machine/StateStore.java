@@ -18,7 +18,7 @@ import org.uitto.store.internal.Stores;
 
 /**
  * Keeps most of a state on disk, if this node's settings say so. The replica loads what commands and events need before it passes them to the
- * {@link StateMachine}. Each method is called on the replica's thread and does not block. The last three methods need a store that {@link #usesDisk}.
+ * {@link StateMachine}. Each method is called on the replica's thread and does not block. The last four methods need a store that {@link #usesDisk}.
  */
 public interface StateStore<State> {
     /**
@@ -139,6 +139,9 @@ public interface StateStore<State> {
 
     /** Loads what commands or events need. {@code then} runs in any case, and its caller checks {@link #isLoaded} again. */
     void load(State state, List<?> commandsOrEvents, Runnable then);
+
+    /** Like {@link #load}, but blocks. Only a procedure whose reads cannot be foreseen needs that. */
+    void loadNow(State state, List<?> commands);
 
     /** Prepares a snapshot of the committed state. Its files, if any, go into {@code folder}. */
     CompletionStage<Saved> save(State state, String folder);

@@ -25,7 +25,18 @@ public final class TransactionCounters implements Extension {
      */
     public record Counts(LongAdder commits, LongAdder refusals, LongAdder conflicts) {}
 
+    /**
+     * The counts of one class of procedures.
+     *
+     * @param calls those that this process has made
+     * @param fallbacks those of them that it has run itself
+     * @param nanos the time for which the class has run on the threads of this node's replicas
+     * @param blockingReads how often it has waited for the disk there
+     */
+    public record OfProcedure(LongAdder calls, LongAdder fallbacks, LongAdder nanos, LongAdder blockingReads) {}
+
     private final Map<String, Counts> byLog = new ConcurrentHashMap<>();
+    private final Map<String, OfProcedure> byProcedure = new ConcurrentHashMap<>();
 
     private TransactionCounters() {}
 
@@ -35,6 +46,20 @@ public final class TransactionCounters implements Extension {
 
     public Counts ofLog(String log) {
         return byLog.computeIfAbsent(log, added -> new Counts(new LongAdder(), new LongAdder(), new LongAdder()));
+    }
+
+    public OfProcedure ofProcedure(String className) {
+        OfProcedure known = byProcedure.get(className);
+        return known != null
+                ? known
+                : byProcedure.computeIfAbsent(
+                        className,
+                        added -> new OfProcedure(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
+    }
+
+    /** Returns a live view of the procedures that were called or run, by class name. */
+    public Map<String, OfProcedure> procedures() {
+        return Collections.unmodifiableMap(byProcedure);
     }
 
     /** Returns a live view of the logs that have had a transaction. */

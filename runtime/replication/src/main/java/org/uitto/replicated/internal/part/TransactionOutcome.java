@@ -21,7 +21,13 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
         /** A write has not agreed. It has the reply of that write. */
         REFUSED,
         /** The key has an outcome. It has the stored result, and the reply of the result's step if there was one. */
-        REPEATED
+        REPEATED,
+        /** A procedure has thrown. It has a {@code StatusReply} with that error, and the stack trace as its text. */
+        THROWN,
+        /** A procedure uses the entity type in the text, whose part its call does not name. */
+        NEEDS_TYPE,
+        /** The caller has to run a procedure itself, for the reason in the text. */
+        FALLBACK
     }
 
     /** Stands for the reply of a step that has none. */
@@ -33,7 +39,7 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
      * All but the replies.
      *
      * @param step the read that conflicts, or the write that refuses, each counted from the first of its kind
-     * @param entityId that of a {@link Transact.Outdated}; otherwise empty
+     * @param entityId that of a {@link Transact.Outdated}, or the text of a procedure's outcome; otherwise empty
      * @param bytes the hash of a read, or a stored result
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -62,6 +68,16 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
 
     public static TransactionOutcome repeated(byte[] result, List<Object> reply) {
         return new Header(Kind.REPEATED, Transact.NO_STEP, "", result).with(reply);
+    }
+
+    /** Returns the outcome of a procedure that has succeeded, in the form of {@link #repeated}. */
+    public static TransactionOutcome result(byte[] result, List<Object> reply) {
+        return new Header(Kind.DONE, Transact.NO_STEP, "", result).with(reply);
+    }
+
+    /** Returns an outcome of a procedure that has a text, and no result. */
+    public static TransactionOutcome of(Kind kind, String text, List<Object> values) {
+        return new Header(kind, Transact.NO_STEP, text, NO_BYTES).with(values);
     }
 
     public Kind kind() {

@@ -1,34 +1,81 @@
 package org.uitto.replicated.internal.part;
 
-/** Marks the threads that run the function of a transaction, so that a command which would bypass it is refused. */
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Marks the threads that run the function of a transaction, so that a request which would bypass it is refused. */
 public final class TransactionScope {
-    private static final ThreadLocal<Boolean> IS_INSIDE = ThreadLocal.withInitial(() -> false);
+    public static final TransactionScope OUTSIDE = new TransactionScope(null);
+
+    /** That of a function of {@code run} or {@code submit}, which may read outside of its transaction. */
+    public static final TransactionScope CLOSURE = new TransactionScope(null);
+
+    private static final ThreadLocal<TransactionScope> CURRENT = ThreadLocal.withInitial(() -> OUTSIDE);
 
     /** Saves the lookup in a process without transactions. */
     private static volatile boolean isUsed;
 
-    private TransactionScope() {}
+    /** Null unless this is the scope of a procedure. */
+    private final @Nullable Consumer<RuntimeException> abort;
 
+    private TransactionScope(@Nullable Consumer<RuntimeException> abort) {
+        this.abort = abort;
+    }
+
+    /** Returns the scope of a procedure. {@code abort} prevents its commit, even if it does not notice a refusal. */
+    public static TransactionScope ofProcedure(Consumer<RuntimeException> abort) {
+        return new TransactionScope(abort);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
     public static boolean isInside() {
-        return isUsed && IS_INSIDE.get();
+        return isUsed && CURRENT.get() != OUTSIDE;
+    }
+
+    public static boolean isInProcedure() {
+        return isUsed && CURRENT.get().abort != null;
     }
 
     /** Refuses a command for {@code receiver} inside the function of a transaction. */
     public static void requireOutside(Object receiver) {
         if (isInside()) {
-            throw new IllegalStateException(
+            throw refuse(
                     "A command for " + receiver
                             + " would bypass the transaction, and be repeated with each attempt. Use the methods of tx, or send it after the transaction.");
         }
     }
 
-    /** Sets whether this thread runs such a function, and returns whether it did. */
-    public static boolean set(boolean isInside) {
-        if (isInside && !isUsed) {
+    /** Refuses any request inside a procedure, whose log could not serve it while the procedure waits. */
+    public static void requireNoProcedure(String kind, String receiver) {
+        if (isInProcedure()) {
+            throw refuseInProcedure(kind, receiver);
+        }
+    }
+
+    /** Like {@link #requireNoProcedure} inside a procedure, for a caller that cannot throw. */
+    public static IllegalStateException refuseInProcedure(String kind, String receiver) {
+        return refuse(
+                "The procedure had no effect, because its request for " + kind + " " + receiver
+                        + " bypasses tx, and its log handles nothing while it runs. Use the methods of tx, or make the request before the call, and pass the result as a field.");
+    }
+
+    private static IllegalStateException refuse(String message) {
+        IllegalStateException refusal = new IllegalStateException(message);
+        Consumer<RuntimeException> own = CURRENT.get().abort;
+        if (own != null) {
+            own.accept(refusal);
+        }
+        return refusal;
+    }
+
+    /** Makes this the scope of the calling thread, and returns the one that it had. */
+    @SuppressWarnings("ReferenceEquality")
+    public TransactionScope enter() {
+        if (this != OUTSIDE && !isUsed) {
             isUsed = true;
         }
-        boolean before = IS_INSIDE.get();
-        IS_INSIDE.set(isInside);
+        TransactionScope before = CURRENT.get();
+        CURRENT.set(this);
         return before;
     }
 }

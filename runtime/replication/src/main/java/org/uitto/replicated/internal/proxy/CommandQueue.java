@@ -21,6 +21,7 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -350,6 +351,8 @@ final class CommandQueue {
     private static List<String> entitiesOf(PendingCommand command) {
         if (command.command() instanceof Transact request) {
             return request.participants();
+        } else if (command.command() instanceof ProcedureCall call) {
+            return List.of(call.mailbox());
         }
         return command.command() instanceof Envelope envelope
                 ? envelope.independentPart().map(List::of).orElse(List.of())

@@ -175,7 +175,8 @@ public final class CommandRouter {
     /** Sends the buffered commands, except those that would return to the proxy that has refused them. */
     private void release(Routes next) {
         releaseCount++;
-        boolean wasInside = TransactionScope.set(false); // A transaction's thread may release the commands of others.
+        TransactionScope outer =
+                TransactionScope.OUTSIDE.enter(); // A transaction's thread may release the commands of others.
         for (Held each : takeAll()) {
             next.route(each.message(), (destination, message) -> {
                 if (requireNonNull(destination).equals(each.refusedBy())) {
@@ -185,7 +186,7 @@ public final class CommandRouter {
                 }
             });
         }
-        TransactionScope.set(wasInside);
+        outer.enter();
         routes = next; // Set last, so that a sender that sees it cannot overtake buffered messages.
         if (!refused.isEmpty()) {
             ActorRef<Object> proxy = requireNonNull(refused.element().refusedBy());

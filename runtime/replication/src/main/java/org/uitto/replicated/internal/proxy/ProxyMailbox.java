@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
+import org.uitto.replicated.internal.part.TransactionScope;
 import org.uitto.replicated.internal.protocol.DeadlockDetector;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -115,7 +116,14 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                 return;
             }
             Object message = envelope.message();
-            if (!expectsReply(message)) {
+            if (TransactionScope.isInProcedure()) { // Pekko would only log an exception.
+                String refusal = String.valueOf(TransactionScope.refuseInProcedure("the group", group(receiver))
+                        .getMessage());
+                if (expectsReply(message)) {
+                    ReplyHandler.of(command(message), undelivered).failed(new ReplicationException.Rejected(refusal));
+                }
+                return;
+            } else if (!expectsReply(message)) {
                 others.enqueue(receiver, envelope);
                 return;
             }

@@ -14,6 +14,7 @@ import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
 import org.uitto.replicated.internal.part.Blank;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 
@@ -40,6 +41,8 @@ public final class SharedAddressing implements EntityAddressing {
             return new Address(await.key(), 0, command, null, false, "");
         } else if (command instanceof TransactionKeys.AddPart add) {
             return new Address(add.mailbox(), 0, command, null, false, "");
+        } else if (command instanceof ProcedureCall call) {
+            return new Address(call.mailbox(), 0, command, null, false, "");
         } else if (command instanceof Transact request) {
             return new Address(request.participants().get(0), 0, command, null, false, "");
         } else if (command instanceof InPart inPart) {

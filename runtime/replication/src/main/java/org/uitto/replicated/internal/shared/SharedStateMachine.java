@@ -12,6 +12,7 @@ import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.CallHandler;
 import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.PrerequisiteException;
 import org.uitto.replicated.internal.machine.RejectionException;
@@ -22,6 +23,7 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -41,6 +43,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     private final PartSignals signals;
     private final SharedStore store;
     private final TransactionHandler transactions;
+    private final ProcedureHandler procedures;
 
     /** The decision of one part. */
     private record Handled(PartRunner runner, Decision<Object, Object> decision) {}
@@ -58,6 +61,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         this.signals = new PartSignals(context, runners);
         this.store = new SharedStore(runners, host, Objects.requireNonNull(context.storage()));
         this.transactions = new TransactionHandler(new PartsOfSteps(), runners, context.system());
+        this.procedures = new ProcedureHandler(this, transactions, runners, store, log.addressing, context, host);
     }
 
     private final class PartsOfSteps implements TransactionHandler.Parts {
@@ -117,6 +121,11 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     }
 
     @Override
+    public CallHandler<SharedState> calls() {
+        return procedures;
+    }
+
+    @Override
     public StateStore<SharedState> store() {
         return store;
     }
@@ -134,6 +143,8 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             catalog.requireVersion();
             return transactions.handle(
                     state, request, command instanceof Traced traced ? traced.trace() : Handling.NONE);
+        } else if (plain instanceof ProcedureHandler.ExpandedCall call) {
+            return procedures.handle(state, call, command instanceof Traced traced ? traced.trace() : Handling.NONE);
         } else if (plain instanceof TransactionKeys.AddPart) {
             return catalog.addParts(
                     state,
@@ -207,7 +218,9 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
 
     @Override
     public Decision<Object, SharedState> read(SharedState state, Object command) {
-        if (command instanceof LogCommand.GetParts query) {
+        if (command instanceof ProcedureCall call) {
+            return procedures.read(state, call);
+        } else if (command instanceof LogCommand.GetParts query) {
             return CatalogHandler.decide(state, List.of(), query.replyTo());
         } else if (command instanceof MessageCommand.GetStatus query
                 && state.catalog.names().isEmpty()) {
@@ -237,7 +250,10 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
 
     @Override
     public @Nullable Object prerequisite(SharedState state, Object command) {
-        if (command instanceof Transact request) {
+        if (command instanceof ProcedureHandler.ExpandedCall call
+                && call.expansion().request() != null) {
+            return prerequisite(state, call.expansion().request());
+        } else if (command instanceof Transact request) {
             Object forKey = request.hasKey() ? prerequisiteOfKey(state, request) : null;
             return forKey != null ? forKey : transactions.prerequisite(state, request);
         }

@@ -163,6 +163,11 @@ final class SharedStore implements StateStore<SharedState> {
         }));
     }
 
+    @Override
+    public void loadNow(SharedState state, List<?> commands) {
+        unloaded(state, commands).forEach((runner, own) -> runner.store.loadNow(runner.stateIn(state), own));
+    }
+
     /** The differences go to the replica directly, with their parts. */
     @Override
     public Versions versions() {

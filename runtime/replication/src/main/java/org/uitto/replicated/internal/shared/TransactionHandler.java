@@ -132,7 +132,8 @@ final class TransactionHandler {
         return reply == null ? NoReply.INSTANCE : reply.message();
     }
 
-    private Object read(SharedState state, InPart step, Handling trace) {
+    /** Returns the reply to a step that must persist nothing. */
+    Object read(SharedState state, InPart step, Handling trace) {
         PartRunner runner = parts.runnerFor(state, step);
         runners.touch(step.part());
         Runnable endOfSpan = trace.step(step.part(), step.message(), true);

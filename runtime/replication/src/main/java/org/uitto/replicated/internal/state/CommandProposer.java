@@ -1,7 +1,10 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -17,6 +20,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
+import org.uitto.replicated.internal.machine.CallHandler;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.PrerequisiteException;
 import org.uitto.replicated.internal.machine.RejectionException;
@@ -24,6 +28,7 @@ import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.TemporaryRejectionException;
 import org.uitto.replicated.internal.machine.Traced;
+import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
@@ -127,12 +132,19 @@ final class CommandProposer<Command, Event, State> {
         CommandOrigin origin = queued.origin;
         Command command = queued.command;
         String entityId = queued.entityId;
+        Command handled = command;
         Rejection rejection;
         try {
-            if (postpone(queued)) {
+            if (command instanceof ProcedureCall call) {
+                Command expanded = expand(queued, call);
+                if (expanded == null) {
+                    return true;
+                }
+                handled = expanded;
+            } else if (postpone(queued, machine.prerequisite(speculative, command))) {
                 return true;
             }
-            Decision<Event, State> decision = machine.handle(speculative, traced(command, origin.handling()));
+            Decision<Event, State> decision = machine.handle(speculative, traced(handled, origin.handling()));
             maxPendingCount = decision.isConsumed() ? decision.maxPendingCount() : maxPendingCount;
             if (!decision.events().isEmpty()) {
                 return propose(queued, decision);
@@ -155,7 +167,7 @@ final class CommandProposer<Command, Event, State> {
         } catch (RejectionException e) {
             // Only its handler can show that a command needs the index. The leader retries its own commands anyway.
             boolean needsIndex = e.rejection().code().is(ErrorCode.UNIQUE_UNAVAILABLE);
-            if (!needsIndex || session == null || !postpone(queued)) {
+            if (!needsIndex || session == null || !postpone(queued, machine.prerequisite(speculative, handled))) {
                 reject(queued, e.rejection(), needsIndex || e.rejection().code().isOfUnavailablePart());
             }
             return true;
@@ -186,11 +198,44 @@ final class CommandProposer<Command, Event, State> {
         return true;
     }
 
-    /** Returns a command to its mailbox, behind its prerequisite, if it has one. */
-    private boolean postpone(QueuedCommand<Command> queued) {
-        return postpone(queued, machine.prerequisite(speculative, queued.command));
+    /** Returns the command to handle in place of a call; null if the call has returned to its mailboxes. */
+    @SuppressWarnings("unchecked") // A shared log takes any object.
+    private @Nullable Command expand(QueuedCommand<Command> queued, ProcedureCall call) {
+        CallHandler<State> calls = Objects.requireNonNull(machine.calls(), "Only a shared log runs procedures");
+        Set<String> atTurn = queued.participants == null ? Set.of() : new HashSet<>(queued.participants);
+        CallHandler.Result result;
+        try {
+            result = calls.expand(
+                    speculative, call, key -> mailboxes.isOccupied(key) && !atTurn.contains(key), queued.loadCount);
+        } finally {
+            slowHandlers.start(); // The shared log names a slow procedure.
+        }
+        if (result instanceof CallHandler.Expanded expanded) {
+            queued.addParticipants(expanded.mailboxes());
+            return (Command) expanded.command();
+        } else if (result instanceof CallHandler.Postponed postponed) {
+            queued.addParticipants(postponed.mailboxes());
+            if (!postpone(queued, (Command) postponed.prerequisite())) {
+                mailboxes.enqueue(queued, false);
+            }
+        } else {
+            queued.loadCount++;
+            mailboxes.enqueue(queued, true);
+            mailboxes.hold(queued.entityId);
+            ((CallHandler.Unloaded) result)
+                    .commands()
+                    .get()
+                    .thenAcceptAsync(
+                            commands -> {
+                                queued.unloaded = commands;
+                                mailboxes.release(queued.entityId);
+                            },
+                            mailboxes);
+        }
+        return null;
     }
 
+    /** Returns a command to its mailbox, behind its prerequisite, if it has one. */
     private boolean postpone(QueuedCommand<Command> queued, @Nullable Command prerequisite) {
         if (prerequisite != null
                 && queued.participants != null

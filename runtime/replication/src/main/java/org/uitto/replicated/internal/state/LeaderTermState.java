@@ -315,13 +315,13 @@ public final class LeaderTermState<Command, Event, State> {
     /** Likewise for a command from a mailbox, which returns there. */
     private boolean startLoading(QueuedCommand<Command> queued) {
         StateStore<State> store = machine.store();
-        if (store == null || store.isLoaded(proposer.speculative, List.of(queued.command))) {
+        if (store == null || store.isLoaded(proposer.speculative, queued.toLoad())) {
             return false;
         }
         mailboxes.enqueue(queued, true);
         // A transaction is first in all its mailboxes, so holding one keeps it there.
         mailboxes.hold(queued.entityId);
-        store.load(proposer.speculative, List.of(queued.command), () -> mailboxes.release(queued.entityId));
+        store.load(proposer.speculative, queued.toLoad(), () -> mailboxes.release(queued.entityId));
         return true;
     }
 

@@ -1,6 +1,9 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.session.CommandOrigin;
@@ -16,8 +19,14 @@ final class QueuedCommand<Command> {
     /** The entity that it is for; null for the whole replicated actor. */
     final @Nullable String entityId;
 
-    /** All entities of a transaction; null for any other command. */
-    final @Nullable List<String> participants;
+    /** All entities of a transaction, or those that a call is known to need; null for any other command. */
+    @Nullable
+    List<String> participants;
+
+    /** The commands that the disk store must load for a call, and how often it has had to. */
+    List<?> unloaded = List.of();
+
+    int loadCount;
 
     /** How often a transaction was found waiting, and how often it has let a prerequisite precede it. */
     int waitCount;
@@ -44,6 +53,21 @@ final class QueuedCommand<Command> {
         this.origin = origin;
         this.command = command;
         this.entityId = entityId;
+    }
+
+    /** Returns the commands whose data must be loaded at its turn. */
+    List<?> toLoad() {
+        return unloaded.isEmpty() ? List.of(command) : unloaded;
+    }
+
+    /** Makes a call wait for further mailboxes. Its own stays the first. It must not be in any. */
+    void addParticipants(List<String> mailboxes) {
+        if (!mailboxes.isEmpty()) {
+            Set<String> all = new LinkedHashSet<>(
+                    participants == null ? List.of(Objects.requireNonNull(entityId)) : participants);
+            all.addAll(mailboxes);
+            participants = List.copyOf(all);
+        }
     }
 
     int entityCount() {

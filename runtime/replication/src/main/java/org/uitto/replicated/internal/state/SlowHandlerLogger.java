@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.platform.Platform;
+import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.protocol.DeadlockDetector;
 
 /** Names the application code that keeps a leader from handling further commands. Not thread-safe. */
@@ -40,9 +41,7 @@ final class SlowHandlerLogger {
             LOG.warn(
                     "Slow handler: {} {}{} took {} ms in replica {}, and the group's other commands had to wait. Move blocking work to a dispatcher of your own, and send its result as a command.",
                     role,
-                    subject == null
-                            ? "a command without events"
-                            : subject.getClass().getName(),
+                    subject == null ? "a command without events" : ProcedureCall.classNameOf(subject),
                     entityId == null ? "" : " for entity \"" + entityId.replaceAll("\\p{Cntrl}", "?") + "\"",
                     TimeUnit.NANOSECONDS.toMillis(nanos),
                     context.getSelf().path().name());

@@ -210,11 +210,11 @@ final class TransactionRequests {
     private void block(CompletableFuture<?> future, Duration limit) {
         CompletableFuture<Boolean> ended = future.handle((result, failure) -> true);
         world.after(limit, () -> ended.complete(false));
-        boolean wasInside = TransactionScope.set(false); // Other senders use this thread meanwhile.
+        TransactionScope outer = TransactionScope.OUTSIDE.enter(); // Other senders use this thread meanwhile.
         try {
             cluster.join(ended);
         } finally {
-            TransactionScope.set(wasInside);
+            outer.enter();
         }
     }
 

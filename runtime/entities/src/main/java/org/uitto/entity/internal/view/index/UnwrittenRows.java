@@ -12,7 +12,7 @@ import org.uitto.entity.internal.view.EntityRows;
  */
 final class UnwrittenRows {
     private final EntityTypeKey<?> key;
-    private Supplier<ViewRows> sorted = () -> ViewRows.EMPTY;
+    private volatile Supplier<ViewRows> sorted = () -> ViewRows.EMPTY;
     private Map<String, EntityRows> unsorted = new HashMap<>();
 
     UnwrittenRows(EntityTypeKey<?> key) {
@@ -29,6 +29,11 @@ final class UnwrittenRows {
             sorted = new Version(key, sorted, unsorted);
             unsorted = new HashMap<>();
         }
+        return sorted;
+    }
+
+    /** Returns the result of the last {@link #snapshot}. Thread-safe. */
+    Supplier<ViewRows> lastSnapshot() {
         return sorted;
     }
 

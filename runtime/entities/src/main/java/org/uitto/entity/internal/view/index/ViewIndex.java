@@ -64,9 +64,10 @@ public final class ViewIndex implements RecordChange.Reader {
     private EntityTable committed = EntityTable.NONE;
 
     /** The rows of the heap store. */
-    private ViewRows rows = ViewRows.EMPTY;
+    private volatile ViewRows rows = ViewRows.EMPTY;
 
-    private UnwrittenRows unwritten;
+    private volatile UnwrittenRows unwritten;
+    final UncommittedRows uncommitted = new UncommittedRows(this);
     private @Nullable Handover inherited;
     private volatile @Nullable Handover handover;
     private long trimmedBy = -1;
@@ -118,6 +119,7 @@ public final class ViewIndex implements RecordChange.Reader {
         boolean isCut = !table.rangeOrAll().equals(committed.rangeOrAll());
         committed = table;
         consumeChanges(isCut);
+        uncommitted.onCommitted(Objects.requireNonNull(table.lastChange()));
         if (builder == null && context.hasFifthVersion()) {
             start();
         } else if (builder == null) {
@@ -137,6 +139,7 @@ public final class ViewIndex implements RecordChange.Reader {
             haveRowsChanged = true;
             trimmedBy = table.disk().indexes().trimmedBy();
             unwritten = new UnwrittenRows(key);
+            uncommitted.forget();
             for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
                 table.disk().changesIn(slice).forEach((id, change) -> put(id, change.record));
             }
@@ -158,7 +161,7 @@ public final class ViewIndex implements RecordChange.Reader {
             } else if (seen.add(change.entityId)
                     && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))
                     && !isLeftToBuilder(change.entityId)) {
-                put(change.entityId, change.record);
+                putChange(change.entityId, change.record);
             }
             change.previous = null;
             change.record = null;
@@ -192,6 +195,11 @@ public final class ViewIndex implements RecordChange.Reader {
 
     /** Replaces the rows of an entity by those of its committed record, and returns their number. */
     int put(String entityId, @Nullable EntityRecord record) {
+        uncommitted.forget();
+        return putChange(entityId, record);
+    }
+
+    private int putChange(String entityId, @Nullable EntityRecord record) {
         EntityRows own = record == null ? EntityRows.NONE : record.viewRows(entityId, functions);
         if (store == null) {
             rows = rows.with(key.sliceOf(entityId), entityId, own, false);
@@ -223,6 +231,17 @@ public final class ViewIndex implements RecordChange.Reader {
         }
         StoredEntity change = committed.disk().changesIn(slice).find(entityId);
         return change == null ? null : change.record;
+    }
+
+    /** Returns the committed rows on the heap. The result is thread-safe, and must be called. */
+    Supplier<ViewRows> committedRows() {
+        ViewRows present = rows;
+        return store == null ? () -> present : unwritten.snapshot();
+    }
+
+    /** Like {@link #committedRows} on any thread, but without the latest changes. */
+    ViewRows recentRows() {
+        return store == null ? rows : unwritten.lastSnapshot().get();
     }
 
     /** Runs a query on all rows of the group; on another thread with the disk store. */
@@ -266,24 +285,34 @@ public final class ViewIndex implements RecordChange.Reader {
         return index.query(found.get(), slices, extended);
     }
 
-    private CompletionStage<?> query(ViewState view, SliceRange slices, ExtendedViewRequest<?> request) {
+    /** Returns why a view cannot serve a request now; null if it can. */
+    @Nullable
+    Rejection refusalOf(ViewState view, ExtendedViewRequest<?> request) {
         // The version advances on another thread. Only with a builder do the rows have all committed changes.
         if (builder == null && (!setup.isVersionKnown().getAsBoolean() || context.hasFifthVersion())) {
-            return completedFuture(refusal(ErrorCode.VIEW_BUILDING, view.view + " waits until its replica has joined"));
+            return refusal(ErrorCode.VIEW_BUILDING, view.view + " waits until its replica has joined");
         } else if (builder == null) {
             // A replica without a state may not have received the group's version yet.
             ErrorCode code = committed.range() == null ? ErrorCode.VIEW_UNAVAILABLE : ErrorCode.VIEW_NEEDS_UPGRADE;
-            return completedFuture(refusal(code, view.view + " " + needsUpgrade(ProtocolVersion.FIFTH)));
+            return refusal(code, view.view + " " + needsUpgrade(ProtocolVersion.FIFTH));
         } else if (request.hasOptions() && context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH) {
-            return completedFuture(refusal(
+            return refusal(
                     ErrorCode.VIEW_NEEDS_UPGRADE,
-                    "this query of " + view.view + " " + needsUpgrade(ProtocolVersion.SIXTH)));
+                    "this query of " + view.view + " " + needsUpgrade(ProtocolVersion.SIXTH));
         } else if (view.hasDifference()) {
-            return completedFuture(changed(view));
+            return changed(view);
         } else if (!view.isReady) {
             ErrorCode code =
                     view.failure == null || request.skipsFailed() ? ErrorCode.VIEW_BUILDING : ErrorCode.VIEW_DISABLED;
-            return completedFuture(refusal(code, statusOf(view).text()));
+            return refusal(code, statusOf(view).text());
+        }
+        return null;
+    }
+
+    private CompletionStage<?> query(ViewState view, SliceRange slices, ExtendedViewRequest<?> request) {
+        Rejection refusal = refusalOf(view, request);
+        if (refusal != null) {
+            return completedFuture(refusal);
         }
         boolean mayHaveFailures = view.mayHaveFailures();
         long writeCount = store == null ? 0 : store.submittedWriteCount();
@@ -302,7 +331,8 @@ public final class ViewIndex implements RecordChange.Reader {
         });
     }
 
-    private Object scan(ViewState view, RowSource source, ExtendedViewRequest<?> request, boolean mayHaveFailures) {
+    /** Returns a reply or a {@link Rejection}. Thread-safe. */
+    Object scan(ViewState view, RowSource source, ExtendedViewRequest<?> request, boolean mayHaveFailures) {
         int maxSkipped = request.skipsFailed() ? ViewQuery.MAX_SKIPPED_ENTITIES : 0;
         List<ViewReply.Row> failed =
                 mayHaveFailures ? view.failureRows(source, new byte[0], maxSkipped + 1) : List.of();
@@ -403,6 +433,7 @@ public final class ViewIndex implements RecordChange.Reader {
         committed = EntityTable.NONE;
         rows = ViewRows.EMPTY;
         unwritten = new UnwrittenRows(key);
+        uncommitted.forget();
         trimmedBy = -1;
         if (store == null) {
             for (ViewState view : views) {

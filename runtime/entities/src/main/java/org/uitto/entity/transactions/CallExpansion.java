@@ -1,0 +1,108 @@
+package org.uitto.entity.transactions;
+
+import java.io.NotSerializableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.ProcedureCall.Expansion;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.replicated.internal.part.TransactionOutcome.Kind;
+
+/** One run of a procedure on a replica: an ordinary {@link Attempt}, whose reads are served from one state. */
+final class CallExpansion {
+    private final TransactionClient client;
+    private final CallRequest call;
+    private final WriteSteps writes;
+    private final StateReads reads;
+
+    /** The first entity type that the procedure has used, and whose part the call does not name. */
+    private @Nullable String missingType;
+
+    CallExpansion(TransactionClient client, CallRequest call, ProcedureCall.Source source) {
+        this.client = client;
+        this.call = call;
+        this.writes = new WriteSteps(client, call.isRead() ? WriteSteps.Purpose.READ : WriteSteps.Purpose.CALL);
+        this.reads = new StateReads(client, source, writes, this::partOf);
+    }
+
+    private String partOf(EntityTypeKey<?> type) {
+        String name = type.name();
+        for (String part : call.parts()) {
+            if (part.length() - name.length() == part.indexOf('-') + 1 && part.endsWith(name)) {
+                return part;
+            }
+        }
+        missingType = missingType == null ? name : missingType;
+        throw new ProcedureCall.Interruption();
+    }
+
+    Expansion run() {
+        Procedure<?> procedure;
+        try {
+            procedure = client.procedures.read(call.procedure());
+        } catch (NotSerializableException e) {
+            return withoutResult(Kind.FALLBACK, String.valueOf(e.getMessage()));
+        }
+        Expansion expansion;
+        try {
+            Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
+            expansion = commit(writes.collect(() -> procedure.run(attempt)));
+        } catch (ProcedureCall.Interruption e) {
+            if (missingType == null && reads.fallbackReason == null) {
+                throw e;
+            }
+            expansion = Expansion.of(TransactionOutcome.done(List.of())); // Replaced below.
+        } catch (Throwable thrown) {
+            Throwable failure = ApplicationExceptionPolicy.contain(thrown);
+            expansion = Expansion.of(TransactionOutcome.of(
+                    Kind.THROWN, RemoteStackTrace.of(failure), List.of(StatusReply.error(failure))));
+        }
+        // The procedure may have caught the interruption.
+        if (missingType != null) {
+            return withoutResult(Kind.NEEDS_TYPE, missingType);
+        }
+        return reads.fallbackReason == null ? expansion : withoutResult(Kind.FALLBACK, reads.fallbackReason);
+    }
+
+    private static Expansion withoutResult(Kind kind, String text) {
+        return Expansion.of(TransactionOutcome.of(kind, text, List.of()));
+    }
+
+    private Expansion commit(@Nullable Object result) {
+        int resultStep = writes.stepOf(result);
+        byte[] encoded = TransactionKey.encode(result, client.resultsOnReplicas);
+        if (writes.steps.isEmpty() && call.key().isEmpty()) {
+            return Expansion.of(TransactionOutcome.result(encoded, List.of()));
+        }
+        List<InPart> steps = new ArrayList<>(writes.steps.size());
+        for (TransactionStep step : writes.steps) {
+            steps.add(new InPart(partOf(step.type()), step.command()));
+        }
+        Transact.Header header =
+                call.transactionKey().committing(List.of(), resultStep, encoded).with(call.replyTo());
+        return new Expansion(new Transact(header, steps), outcome -> replyTo(outcome, resultStep, encoded));
+    }
+
+    /** The caller gets only the result, because it knows none of the steps. */
+    private TransactionOutcome replyTo(TransactionOutcome outcome, int resultStep, byte[] encoded) {
+        if (outcome.kind() == Kind.REFUSED) {
+            int step = outcome.header().step();
+            String reason = writes.describeRefusal(step, outcome.values().get(0));
+            return new TransactionOutcome.Header(Kind.REFUSED, step, reason, new byte[0]).with(outcome.values());
+        } else if (outcome.kind() != Kind.DONE) {
+            return outcome;
+        }
+        return TransactionOutcome.result(
+                encoded,
+                resultStep == Transact.NO_STEP
+                        ? List.of()
+                        : List.of(outcome.values().get(resultStep)));
+    }
+}

@@ -1,0 +1,52 @@
+package org.uitto.entity.transactions;
+
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+
+/**
+ * The message of a call. Its class name and its components are part of protocol version 8.
+ *
+ * @param number tells its mailbox from those of other calls
+ * @param procedure see {@link ProcedureCodec}
+ * @param parts those of the entity types that the procedure may use. The caller has checked that they are in this log
+ * @param key the idempotency key; empty for none
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record CallRequest(
+        long number,
+        String name,
+        byte[] procedure,
+        boolean isRead,
+        List<String> parts,
+        String key,
+        long fingerprint,
+        ActorRef<TransactionOutcome> replyTo)
+        implements ProcedureCall, KryoSerializable {
+    @Override
+    public String mailbox() {
+        return InPart.keyOf("", Long.toString(number));
+    }
+
+    TransactionKey transactionKey() {
+        return new TransactionKey(key, fingerprint);
+    }
+
+    @Override
+    public @Nullable Transact lookup() {
+        return key.isEmpty()
+                ? null
+                : new Transact(
+                        transactionKey().reading(Transact.Mode.CHECK, List.of()).with(replyTo), List.of());
+    }
+
+    @Override
+    public Expansion expand(Source source) {
+        return new CallExpansion(TransactionClient.ID.apply(source.system()), this, source).run();
+    }
+}

@@ -1,0 +1,37 @@
+package org.uitto.entity.transactions;
+
+import org.uitto.kryo.KryoSerializable;
+
+/**
+ * The function of a transaction as a serializable record, which runs beside the data. Its fields are its arguments.
+ * Pass it to {@link Transactions#call}, or to {@link Transactions#read} if it writes nothing.
+ *
+ * <pre>{@code
+ * record AddPet(String id, Pet pet) implements Procedure<Boolean> {
+ *     public Boolean run(Transaction tx) {
+ *         boolean hasOwner = tx.get(Owner.KEY, pet.ownerId()).isPresent();
+ *         if (hasOwner) {
+ *             tx.create(Pet.KEY, id, pet);
+ *         }
+ *         return hasOwner;
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>Procedures are neither registered nor stored, so any release may add, change or remove them. If the leader lacks
+ * the class, or has other fields in it, the caller's process runs it like {@link Transactions#run}. If only the code
+ * differs, the leader's code runs.
+ *
+ * @param <R> its result, which must be serializable
+ */
+public interface Procedure<R> extends KryoSerializable {
+    /** The most records and rows that one procedure can read. */
+    int MAX_READS = 10_000;
+
+    /**
+     * Reads and writes through {@code tx}; any other request is refused. It must not block, because its log waits for
+     * it. It may run several times, in part and on any thread, so it must have no side effects. It may use the clock
+     * and random numbers. An exception aborts it, and reaches the caller like the error of a {@code StatusReply}.
+     */
+    R run(Transaction tx);
+}

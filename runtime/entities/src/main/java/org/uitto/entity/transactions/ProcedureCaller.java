@@ -1,0 +1,256 @@
+package org.uitto.entity.transactions;
+
+import java.io.NotSerializableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.transaction.OpenPart;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.internal.admin.Deadline;
+import org.uitto.logging.internal.RateLimitedLogger;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionCounters;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+
+/** One call of {@link Transactions#call} or {@link Transactions#read}. Its steps follow each other on any thread. */
+final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcedureCaller.class);
+    private static final Duration VIEW_RETRY_DELAY = Duration.ofMillis(100);
+
+    /** The calls of one class that start with one type. With several logs, that type may depend on the fields. */
+    record Kind(Class<?> procedure, EntityTypeKey<?> firstType) {}
+
+    private final TransactionClient client;
+    private final TransactionKey key;
+    private final Deadline deadline;
+    private final Procedure<R> procedure;
+    private final byte[] bytes;
+    private final TransactionCounters.OfProcedure counts;
+    private final CompletableFuture<R> result = new CompletableFuture<>();
+
+    /** Null for a call. */
+    private final @Nullable Consistency level;
+
+    /** The types whose routes are sent with the request, the first one first. */
+    private List<EntityTypeKey<?>> types = List.of();
+
+    /** Whether some of the types are only those of earlier calls. */
+    private boolean hasEarlierTypes;
+
+    ProcedureCaller(
+            TransactionClient client,
+            TransactionKey key,
+            Duration timeout,
+            Procedure<R> procedure,
+            @Nullable Consistency level) {
+        this.client = client;
+        this.key = key;
+        this.deadline = Deadline.in(client.node.system(), timeout);
+        this.procedure = procedure;
+        this.bytes = client.procedures.write(procedure);
+        this.level = level;
+        this.counts = client.counters.ofProcedure(procedure.getClass().getName());
+    }
+
+    private WriteSteps.Purpose purpose() {
+        return level == null ? WriteSteps.Purpose.CALL : WriteSteps.Purpose.READ;
+    }
+
+    private Kind kind() {
+        return new Kind(procedure.getClass(), types.get(0));
+    }
+
+    CompletionStage<R> start() {
+        counts.calls().increment();
+        EntityTypeKey<?> first = FirstTypeSearch.run(client, procedure, purpose());
+        if (first == null) {
+            runHere(null);
+            return result;
+        }
+        types = client.typesOfCalls.getOrDefault(new Kind(procedure.getClass(), first), List.of(first));
+        hasEarlierTypes = types.size() > 1;
+        if (!key.isPresent()) {
+            send();
+            return result;
+        }
+        client.sender
+                .lookUpAmongSeveral(key.reading(Transact.Mode.CHECK, List.of()), deadline.remaining())
+                .whenCompleteAsync(
+                        (stored, failure) -> {
+                            if (failure == null) {
+                                stored.ifPresentOrElse(this::complete, this::send);
+                            } else {
+                                result.completeExceptionally(TransactionClient.ofRead(failure));
+                            }
+                        },
+                        client.callbacks);
+        return result;
+    }
+
+    private void send() {
+        List<TransactionStep> steps = new ArrayList<>(types.size());
+        OpenPart<Object> unsent = new OpenPart<>(client.noReplyTo());
+        for (EntityTypeKey<?> type : types) {
+            steps.add(client.step(type, unsent));
+        }
+        client.sender
+                .send(steps, level == null ? Transact.Mode.COMMIT : Transact.Mode.READ, this, deadline.remaining())
+                .whenCompleteAsync(
+                        (outcome, failure) -> {
+                            try {
+                                if (failure == null) {
+                                    onOutcome(outcome);
+                                } else {
+                                    onFailure(StageFailures.causeOf(failure));
+                                }
+                            } catch (RuntimeException e) {
+                                result.completeExceptionally(e);
+                            }
+                        },
+                        client.callbacks);
+    }
+
+    @Override
+    public Transact.Header with(ActorRef<TransactionOutcome> replyTo) {
+        return key.reading(Transact.Mode.CHECK, List.of()).with(replyTo);
+    }
+
+    @Override
+    public Object request(List<InPart> steps, ActorRef<TransactionOutcome> replyTo) {
+        List<String> parts = new ArrayList<>(steps.size());
+        steps.forEach(step -> parts.add(step.part()));
+        return new CallRequest(
+                client.callNumbers.incrementAndGet(),
+                procedure.getClass().getName(),
+                bytes,
+                level != null,
+                parts,
+                key.key(),
+                key.fingerprint(),
+                replyTo);
+    }
+
+    /** The token of a type that has moved has an index for each of its groups, and may be that of any type. */
+    @Override
+    public @Nullable Consistency level() {
+        if (level instanceof Consistency.After after) {
+            GroupLayout layout = client.sharding.groupsOf(types.get(0)).knownLayout();
+            boolean isOfLog = after.token().others().isEmpty()
+                    && layout != null
+                    && layout.splits().isEmpty();
+            return isOfLog ? level : Consistency.linearizable();
+        }
+        return level;
+    }
+
+    private void onOutcome(TransactionOutcome outcome) {
+        String text = outcome.header().entityId();
+        if (outcome.kind() == TransactionOutcome.Kind.NEEDS_TYPE) {
+            List<EntityTypeKey<?>> more = new ArrayList<>(types);
+            more.add(new EntityTypeKey<>(text));
+            types = List.copyOf(more);
+            send();
+        } else if (outcome.kind() == TransactionOutcome.Kind.FALLBACK) {
+            runHere("the replica's release cannot run it: " + text);
+        } else {
+            client.typesOfCalls.merge(kind(), types, (known, own) -> own.size() > known.size() ? own : known);
+            complete(outcome);
+        }
+    }
+
+    private void complete(TransactionOutcome outcome) {
+        TransactionOutcome.Header header = outcome.header();
+        if (outcome.kind() == TransactionOutcome.Kind.THROWN) {
+            Throwable thrown = ((StatusReply<?>) outcome.values().get(0)).getError();
+            result.completeExceptionally(RemoteStackTrace.restore(thrown, header.entityId()));
+        } else if (outcome.kind() == TransactionOutcome.Kind.REFUSED) {
+            result.completeExceptionally(WriteSteps.refusal(
+                    header.entityId(), header.step(), outcome.values().get(0)));
+        } else {
+            try {
+                result.complete(TransactionKey.resultOf(outcome, client.results));
+            } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        }
+    }
+
+    private void onFailure(Throwable cause) {
+        if (cause instanceof IllegalStateException && hasEarlierTypes) {
+            // A type of an earlier call has left the log, but this call may not need it.
+            client.typesOfCalls.remove(kind());
+            types = List.of(types.get(0));
+            hasEarlierTypes = false;
+            send();
+        } else if (cause instanceof ReplicationException.ViewUnavailable view
+                && view.isBuilding()
+                && deadline.remaining().compareTo(VIEW_RETRY_DELAY.multipliedBy(2)) > 0) {
+            client.node.schedule(VIEW_RETRY_DELAY, this::send);
+        } else if (ErrorCode.of(cause) == ErrorCode.OTHER
+                && cause instanceof ReplicationException.Rejected
+                && !client.typesOfCalls.containsKey(kind())) {
+            // Uitto 0.7 has no code for a request that it cannot read. Any other rejection recurs.
+            runHere(String.valueOf(cause.getMessage()));
+        } else {
+            result.completeExceptionally(level == null ? cause : TransactionClient.ofRead(cause));
+        }
+    }
+
+    /** @param reason null if no replica was asked */
+    private void runHere(@Nullable String reason) {
+        client.node.system().dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> {
+            try {
+                R value = new TransactionRun<>(client, key, deadline.remaining(), purpose(), this::runCopy).run();
+                report(reason);
+                result.complete(value);
+            } catch (Throwable thrown) {
+                report(ErrorCode.of(thrown) == ErrorCode.OTHER ? null : reason);
+                result.completeExceptionally(thrown);
+                ApplicationExceptionPolicy.contain(thrown);
+            }
+        });
+    }
+
+    @SuppressWarnings("unchecked") // It is a copy of the procedure.
+    private R runCopy(Transaction tx) {
+        Procedure<R> copy;
+        try {
+            copy = (Procedure<R>) client.procedures.read(bytes);
+        } catch (NotSerializableException e) {
+            throw new IllegalStateException(
+                    "The procedure " + procedure.getClass().getName()
+                            + " had no effect, because it cannot be read back: " + e.getMessage(),
+                    e);
+        }
+        R value = copy.run(tx);
+        var unused = TransactionKey.encode(value, client.results); // A replica would refuse an unserializable result.
+        return value;
+    }
+
+    private void report(@Nullable String reason) {
+        if (reason != null) {
+            counts.fallbacks().increment();
+            RateLimitedLogger.of(client.node.system())
+                    .on(LOG)
+                    .info(
+                            "This process runs the procedure {} itself, which is slower and can conflict. That is normal during a rolling update. The cause: {}",
+                            procedure.getClass().getName(),
+                            reason);
+        }
+    }
+}

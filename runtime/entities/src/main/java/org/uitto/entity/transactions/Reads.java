@@ -1,0 +1,35 @@
+package org.uitto.entity.transactions;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Key;
+import org.uitto.entity.Unique;
+import org.uitto.entity.ViewQuery;
+import org.uitto.entity.ViewRow;
+import org.uitto.entity.records.RecordCommand;
+
+/** Serves the reads of one {@link Attempt}. A read that fails aborts the attempt. Not thread-safe. */
+interface Reads {
+    /** Returns the reply to a command that persists nothing. */
+    Object read(EntityTypeKey<?> type, EntityCommand<?> command);
+
+    RecordCommand.Current<?> get(EntityTypeKey<?> type, String id);
+
+    /** Reads records that an earlier query has selected. They do not count as further reads. */
+    List<RecordCommand.Current<?>> getSelected(EntityTypeKey<?> type, List<String> ids);
+
+    /** Runs a query. Without a limit, it must have at most one page. */
+    <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit);
+
+    /** Lists all entities of a type, in the order of their ids. They must fit into one page. */
+    List<String> entityIds(EntityTypeKey<?> type);
+
+    /** Returns the owner of a unique key. */
+    Optional<String> lookup(Unique<?> unique, Key key);
+
+    /** Called for each read that the attempt has served from its own cache. */
+    void onRepeatedRead();
+}

@@ -1,0 +1,348 @@
+package org.uitto.entity.transactions;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.entity.transactions.TransactionCluster.TIMEOUT;
+import static org.uitto.entity.transactions.TransactionCluster.balanceOf;
+import static org.uitto.entity.transactions.TransactionCluster.failureOf;
+import static org.uitto.entity.transactions.TransactionCluster.joined;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.uitto.Raft;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.Key;
+import org.uitto.entity.records.Sequence;
+import org.uitto.entity.transactions.Clinic.Owner;
+import org.uitto.entity.transactions.Clinic.Pet;
+import org.uitto.entity.transactions.ClinicProcedures.AddPet;
+import org.uitto.entity.transactions.ClinicProcedures.DeleteOwner;
+import org.uitto.entity.transactions.ClinicProcedures.NoOwner;
+import org.uitto.entity.transactions.ClinicProcedures.Orphans;
+import org.uitto.entity.transactions.ClinicProcedures.PetsOf;
+import org.uitto.entity.transactions.ClinicProcedures.PutOwner;
+import org.uitto.entity.transactions.ClinicProcedures.Total;
+import org.uitto.entity.transactions.ClinicProcedures.Transfer;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.InvalidArgumentException;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.TransactionCounters;
+
+/** Procedures on three real nodes. Subclasses repeat the tests where a procedure runs in another way. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+public class ProceduresTest {
+    /** The functions of {@link Custom}. All nodes are in this process. */
+    private static final Map<String, Function<Transaction, Object>> FUNCTIONS = new ConcurrentHashMap<>();
+
+    record Custom(String name) implements Procedure<Object> {
+        @Override
+        public Object run(Transaction tx) {
+            return FUNCTIONS.getOrDefault(name, any -> name).apply(tx);
+        }
+    }
+
+    record Drain(List<String> ids) implements Procedure<Integer> {
+        @Override
+        public Integer run(Transaction tx) {
+            int count = 0;
+            while (!ids.isEmpty()) {
+                tx.get(Owner.KEY, "drained");
+                tx.put(Pet.KEY, ids.remove(0), new Pet("drained", "pet"));
+                count++;
+            }
+            return count;
+        }
+    }
+
+    record WithThread(Thread thread) implements Procedure<Integer> {
+        @Override
+        public Integer run(Transaction tx) {
+            return 1;
+        }
+    }
+
+    private TransactionCluster cluster;
+    private Transactions transactions;
+
+    protected String settings() {
+        return "";
+    }
+
+    /** Returns whether the caller's process is expected to run the procedures. */
+    boolean fallsBack() {
+        return false;
+    }
+
+    @BeforeAll
+    void start() {
+        cluster = new TransactionCluster(settings(), "a", "b", "c");
+        transactions = cluster.transactions;
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private <R> R call(Procedure<R> procedure) {
+        return joined(transactions.call(procedure));
+    }
+
+    private static Custom custom(Function<Transaction, Object> function) {
+        String name = "function " + FUNCTIONS.size();
+        FUNCTIONS.put(name, function);
+        return new Custom(name);
+    }
+
+    /** Returns the failure of a function that runs after a write, which must have no effect. */
+    private Throwable failureAfterWrite(Function<Transaction, Object> function) {
+        Throwable failure = failureOf(transactions.call(custom(tx -> {
+            tx.put(Owner.KEY, "never", new Owner("never"));
+            return function.apply(tx);
+        })));
+        assertEquals(Optional.empty(), cluster.records(Owner.KEY).get("never"));
+        return failure;
+    }
+
+    private static void assertRefused(String text, Throwable failure) {
+        assertInstanceOf(IllegalStateException.class, failure);
+        assertTrue(String.valueOf(failure.getMessage()).contains(text), failure.getMessage());
+    }
+
+    private void addOwner(String id) {
+        call(new PutOwner(id, new Owner(id + "@example.org")));
+    }
+
+    @Test
+    void readsAndWritesRecordsViewsAndUniqueKeys() {
+        assertEquals(Optional.empty(), call(new PutOwner("anna", new Owner("old"))));
+        assertEquals(Optional.of(new Owner("old")), call(new PutOwner("anna", new Owner("anna"))));
+        assertTrue(call(new AddPet("anna-1", new Pet("anna", "Rex"), 2)));
+        assertTrue(call(new AddPet("anna-2", new Pet("anna", "Tom"), 2)));
+        assertFalse(call(new AddPet("anna-3", new Pet("anna", "Zoe"), 2)));
+
+        assertEquals(List.of("Tom", "Rex"), call(new PetsOf("anna", "anna")));
+        assertEquals(List.of("Tom", "Rex"), joined(transactions.read(new PetsOf("anna", "anna"))));
+        assertEquals(List.of(), joined(transactions.read(new PetsOf("old", "anna"))));
+        assertEquals(2, call(new DeleteOwner("anna")));
+        assertEquals(Optional.empty(), cluster.records(Pet.KEY).get("anna-1"));
+
+        var counts = TransactionCounters.of(cluster.client).ofProcedure(PetsOf.class.getName());
+        assertEquals(fallsBack() ? counts.calls().sum() : 0, counts.fallbacks().sum());
+    }
+
+    @Test
+    void readSeesTheWritesOfItsToken() {
+        addOwner("token");
+        call(new AddPet("token-1", new Pet("token", "Rex"), 1));
+        var token = joined(ClusterSharding.get(cluster.client).token(Pet.KEY, TIMEOUT));
+
+        assertEquals(
+                List.of("Rex"),
+                joined(transactions.read(Consistency.after(token), new PetsOf("token@example.org", "token"))));
+    }
+
+    @Test
+    void queriesMergePrefixesAndStopAtTheirLimit() {
+        for (String owner : List.of("m1", "m2")) {
+            addOwner(owner);
+            for (String name : List.of("a", "b")) {
+                call(new AddPet(owner + name, new Pet(owner, name), 2));
+            }
+        }
+
+        assertEquals(
+                List.of("m1a", "m2a", "m1b"),
+                call(custom(tx ->
+                        List.copyOf(tx.list(tx.query(Pet.BY_OWNER).prefixes(List.of(Key.of("m1"), Key.of("m2"))), 3)
+                                .keySet()))));
+    }
+
+    @Test
+    void exceptionReachesTheCallerWithItsFieldsAndItsPlace() {
+        Throwable failure = failureOf(transactions.call(new AddPet("stray", new Pet("nobody", "Rex"), 1)));
+
+        assertEquals("nobody", assertInstanceOf(NoOwner.class, failure).ownerId);
+        assertTrue(Arrays.stream(failure.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals(AddPet.class.getName())));
+    }
+
+    @Test
+    void stackOverflowAndEndlessReadsFailOnlyTheirCall() {
+        assertInstanceOf(StackOverflowError.class, failureAfterWrite(tx -> depthOf(0)));
+        assertRefused("endless loop", failureAfterWrite(tx -> {
+            while (tx.get(Owner.KEY, "never").isPresent()) {
+                tx.get(Pet.KEY, "never");
+            }
+            return 0;
+        }));
+    }
+
+    private static int depthOf(int depth) {
+        return depth < 0 ? 0 : depthOf(depth + 1) + 1;
+    }
+
+    @Test
+    void rejectionsAndRefusalsHaveNoEffect() {
+        addOwner("taken");
+        joined(cluster.account("poor").<Long>ask(replyTo -> new Account.Deposit(5, replyTo), TIMEOUT));
+
+        assertInstanceOf(
+                ReplicationException.DuplicateKey.class,
+                failureOf(transactions.call(new PutOwner("second", new Owner("taken@example.org")))));
+        var refused = assertInstanceOf(
+                ReplicationException.Refused.class,
+                failureOf(transactions.call(new Transfer(Account.KEY, "poor", "rich", 6))));
+        assertEquals(1, refused.step());
+        assertTrue(String.valueOf(refused.getMessage()).contains("Account \"poor\" has refused"), refused.getMessage());
+        assertEquals(0, balanceOf(cluster.account("rich")));
+        assertEquals(0, call(new Transfer(Account.KEY, "poor", "rich", 0)).get().getValue());
+        assertEquals(5, balanceOf(cluster.account("rich")));
+    }
+
+    @Test
+    void keyStoresTheFirstResult() {
+        Transactions once = transactions.withIdempotencyKey("put-keyed", "keyed");
+
+        assertEquals(Optional.empty(), joined(once.call(new PutOwner("keyed", new Owner("first")))));
+        assertEquals(Optional.empty(), joined(once.call(new PutOwner("keyed", new Owner("second")))));
+        assertEquals(Optional.of(new Owner("first")), cluster.records(Owner.KEY).get("keyed"));
+        assertInstanceOf(
+                ReplicationException.IdempotencyKeyReused.class,
+                failureOf(transactions.withIdempotencyKey("put-keyed", "other").call(new DeleteOwner("keyed"))));
+        assertThrows(InvalidArgumentException.class, () -> once.read(new Orphans()));
+    }
+
+    @Test
+    void eachRunHasTheArgumentsOfTheCall() {
+        addOwner("drained");
+
+        assertEquals(2, call(new Drain(new ArrayList<>(List.of("drained-1", "drained-2")))));
+        assertEquals(2, call(new DeleteOwner("drained")));
+    }
+
+    @Test
+    void refusesWhatAnotherProcessCouldNotRead() {
+        assertThrows(InvalidArgumentException.class, () -> transactions.call(tx -> 1));
+        assertThrows(InvalidArgumentException.class, () -> transactions.call(new WithThread(Thread.currentThread())));
+        assertRefused("must be serializable", failureAfterWrite(tx -> Thread.currentThread()));
+    }
+
+    @Test
+    void refusesEachRequestThatBypassesTxEvenIfThatIsCaught() {
+        Sequence sequence = Sequence.of(cluster.client, "bypass");
+        sequence.nextBlocking(); // It has a block.
+        var proxy = Raft.get(cluster.client).ref(Object.class, TransactionCluster.LOG);
+        List<Function<Transaction, Object>> requests = List.of(
+                tx -> sequence.nextBlocking(),
+                tx -> cluster.records(Pet.KEY).get("any"),
+                tx -> balanceOf(cluster.account("any")),
+                tx -> joined(tx.query(Pet.BY_OWNER).count(TIMEOUT)),
+                tx -> joined(cluster.account("any").<Long>read(Consistency.local(), Account.GetBalance::new, TIMEOUT)),
+                tx -> {
+                    proxy.tell("any");
+                    return 0;
+                });
+
+        for (Function<Transaction, Object> request : requests) {
+            assertRefused("bypass", failureAfterWrite(tx -> {
+                try {
+                    return request.apply(tx);
+                } catch (RuntimeException e) {
+                    return 0;
+                }
+            }));
+        }
+    }
+
+    @Test
+    void refusesWritesInAReadAndRecordsOfOtherEntities() {
+        assertRefused("Use call", failureOf(transactions.read(new PutOwner("never", new Owner("never")))));
+        assertRefused(
+                "is not a type of records",
+                failureAfterWrite(tx -> tx.get(org.uitto.entity.records.RecordBehavior.<Pet>typeKey("Account"), "a")));
+    }
+
+    @Test
+    void refusesMoreThanItsLimitOfReads() {
+        addOwner("many");
+        joined(transactions.submit(tx -> {
+            IntStream.range(1, 200).forEach(i -> tx.create(Pet.KEY, "many-" + i, new Pet("many", "pet")));
+            return tx.create(Pet.KEY, "many-0", new Pet("many", "pet"));
+        }));
+        Function<Integer, Custom> reading = times -> custom(tx -> IntStream.range(0, times)
+                .map(i -> tx.rows(tx.query(Pet.BY_OWNER).prefix("many")).size())
+                .sum());
+
+        assertEquals(Procedure.MAX_READS, call(reading.apply(50)));
+        assertRefused("at most 10000 records and rows", failureOf(transactions.call(reading.apply(51))));
+        assertEquals(200, call(new DeleteOwner("many")));
+    }
+
+    /** Each query has to see the rows of the uncommitted calls before it. */
+    @Test
+    void racingCascadesLeaveNoOrphanAndNoExcessPet() {
+        for (int round = 0; round < 3; round++) {
+            String owner = "race-" + round;
+            addOwner(owner);
+            List<CompletableFuture<Boolean>> added = new ArrayList<>();
+            for (int i = 0; i < 8; i++) {
+                added.add(tryToAdd(owner + "-" + i, owner, 3));
+            }
+            assertEquals(3, added.stream().filter(CompletableFuture::join).count());
+
+            added.clear();
+            IntStream.range(8, 12).forEach(i -> added.add(tryToAdd(owner + "-" + i, owner, 100)));
+            CompletionStage<Integer> deleted = transactions.call(new DeleteOwner(owner));
+            IntStream.range(12, 16).forEach(i -> added.add(tryToAdd(owner + "-" + i, owner, 100)));
+
+            assertEquals(3 + added.stream().filter(CompletableFuture::join).count(), (long) joined(deleted));
+        }
+        assertEquals(List.of(), joined(transactions.read(new Orphans())));
+    }
+
+    private CompletableFuture<Boolean> tryToAdd(String id, String owner, int maxCount) {
+        return transactions
+                .call(new AddPet(id, new Pet(owner, id), maxCount))
+                .handle((isAdded, failure) -> {
+                    if (failure != null) {
+                        assertInstanceOf(NoOwner.class, failure);
+                    }
+                    return failure == null && isAdded;
+                })
+                .toCompletableFuture();
+    }
+
+    /** Each write to a ported account has a barrier, so the calls wait in its mailbox, and are expanded again. */
+    @Test
+    void callsWaitForBusyEntitiesAndNoReadSeesHalfATransfer() {
+        List<String> ids = List.of("p0", "p1", "p2");
+        joined(cluster.ported("p0").<Long>ask(replyTo -> new Account.Deposit(100, replyTo), TIMEOUT));
+        List<CompletionStage<?>> transfers = new ArrayList<>();
+        List<CompletionStage<Long>> totals = new ArrayList<>();
+
+        for (int i = 0; i < 12; i++) {
+            transfers.add(transactions.call(new Transfer(Account.PORTED, ids.get(i % 3), ids.get((i + 1) % 3), 0)));
+            totals.add(transactions.call(new Total(Account.PORTED, ids)));
+            totals.add(transactions.read(new Total(Account.PORTED, ids)));
+        }
+
+        transfers.forEach(TransactionCluster::joined);
+        totals.forEach(total -> assertEquals(100, joined(total)));
+    }
+}

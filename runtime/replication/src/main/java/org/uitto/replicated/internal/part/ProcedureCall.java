@@ -1,0 +1,83 @@
+package org.uitto.replicated.internal.part;
+
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.protocol.Rejection;
+
+/**
+ * A procedure on its way to a replica of a shared log; see {@code docs/internals/mechanisms/procedures.md}. Needs
+ * protocol version 8.
+ */
+public interface ProcedureCall {
+    /** Returns the class name of the procedure. */
+    String name();
+
+    /** Returns the class name of a command, or of the procedure that it calls. */
+    static String classNameOf(Object command) {
+        return command instanceof ProcedureCall call
+                ? call.name()
+                : command.getClass().getName();
+    }
+
+    /** Returns a mailbox of its own, because a call is independent of all other commands until it is expanded. */
+    String mailbox();
+
+    /** Returns the request that looks up its idempotency key; null if it has none. */
+    @Nullable
+    Transact lookup();
+
+    ActorRef<TransactionOutcome> replyTo();
+
+    /** Runs the procedure on one state. That changes nothing, so it can always be repeated. */
+    Expansion expand(Source source);
+
+    /**
+     * The result of one run of a procedure.
+     *
+     * @param request its writes; null if there is nothing to commit
+     * @param reply turns the outcome of the request, or else an empty one, into that of the call
+     */
+    record Expansion(@Nullable Transact request, UnaryOperator<TransactionOutcome> reply) {
+        public static Expansion of(TransactionOutcome reply) {
+            return new Expansion(null, none -> reply);
+        }
+    }
+
+    /**
+     * One state of a log. A method that cannot serve the procedure now throws an {@link Interruption}. The result of
+     * the expansion is then ignored, even if the procedure has caught that.
+     */
+    interface Source {
+        ActorSystem<?> system();
+
+        /** Returns whether the procedure runs on another thread, only to find out what the disk store has to load. */
+        boolean isRehearsal();
+
+        /** Returns the state of a part. */
+        Object stateOf(String part);
+
+        /** Returns the reply to a command that persists nothing. */
+        Object read(InPart step);
+
+        /** Makes sure that the disk store has loaded what these commands need. A rehearsal only notes them. */
+        void load(List<InPart> steps);
+
+        /** Precedes a query of rows that are on disk. */
+        void beforeStoredQuery();
+
+        /** Ends the expansion, and rejects the call. */
+        Interruption reject(Rejection reason);
+    }
+
+    /** Ends a run of a procedure. It is no exception, so that the usual catch clauses let it pass. */
+    final class Interruption extends Error {
+        private static final long serialVersionUID = 1;
+
+        public Interruption() {
+            super("Uitto has ended this run of the procedure. Do not catch this error.", null, false, false);
+        }
+    }
+}

@@ -1,0 +1,331 @@
+package org.uitto.replicated.internal.shared;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.logging.internal.RateLimitedLogger;
+import org.uitto.platform.Platform;
+import org.uitto.replicated.Envelope;
+import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.CallHandler;
+import org.uitto.replicated.internal.machine.DeferredReply;
+import org.uitto.replicated.internal.machine.RejectionException;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionCounters;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
+
+/** Runs procedures on the states of a shared log. Used on the replica's thread. */
+final class ProcedureHandler implements CallHandler<SharedState> {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcedureHandler.class);
+
+    /** After this many loads, a call reads what is still missing at once. Its ids may be random, or keep changing. */
+    private static final int MAX_LOADS = 3;
+
+    private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The command that the leader handles in place of a call. */
+    record ExpandedCall(ProcedureCall call, ProcedureCall.Expansion expansion) {}
+
+    private final SharedStateMachine machine;
+    private final TransactionHandler transactions;
+    private final PartRunners runners;
+    private final SharedStore store;
+    private final SharedAddressing addressing;
+    private final PartHost host;
+    private final StateMachineContext context;
+    private final StateStore.Setup setup;
+    private final TransactionCounters counters;
+    private final Platform platform;
+
+    ProcedureHandler(
+            SharedStateMachine machine,
+            TransactionHandler transactions,
+            PartRunners runners,
+            SharedStore store,
+            SharedAddressing addressing,
+            StateMachineContext context,
+            PartHost host) {
+        this.host = host;
+        this.machine = machine;
+        this.transactions = transactions;
+        this.runners = runners;
+        this.store = store;
+        this.addressing = addressing;
+        this.context = context;
+        this.setup = Objects.requireNonNull(context.storage());
+        this.counters = TransactionCounters.of(context.system());
+        this.platform = Platform.of(context.system());
+    }
+
+    @Override
+    public Result expand(SharedState state, ProcedureCall call, Predicate<String> isBusy, int loadCount) {
+        return new Run(state, call, isBusy, loadCount).result();
+    }
+
+    /** Commits the writes of a call like any transaction, and replaces the reply. */
+    Decision<Object, SharedState> handle(SharedState state, ExpandedCall expanded, Handling trace) {
+        Transact request = expanded.expansion.request();
+        if (request == null) {
+            return answer(state, expanded.call, replyWithoutRequest(expanded));
+        }
+        Decision<Object, SharedState> decision = transactions.handle(state, request, trace);
+        List<Step> steps = new ArrayList<>(decision.steps());
+        steps.set(
+                steps.size() - 1,
+                new Step.Reply(
+                        request.replyTo().unsafeUpcast(),
+                        expanded.expansion.reply().apply(outcomeOf(decision))));
+        return decision.withSteps(steps);
+    }
+
+    private static TransactionOutcome outcomeOf(Decision<?, ?> ofTransaction) {
+        List<Step> steps = ofTransaction.steps();
+        return (TransactionOutcome) ((Step.Reply) steps.get(steps.size() - 1)).message();
+    }
+
+    private static TransactionOutcome replyWithoutRequest(ExpandedCall expanded) {
+        return expanded.expansion.reply().apply(TransactionOutcome.done(List.of()));
+    }
+
+    private static Decision<Object, SharedState> answer(SharedState state, ProcedureCall call, Object reply) {
+        return Decision.of(state, List.of(new Step.Reply(call.replyTo().unsafeUpcast(), reply)));
+    }
+
+    /** Serves a procedure that writes nothing from the committed state. */
+    Decision<Object, SharedState> read(SharedState state, ProcedureCall call) {
+        return answer(state, call, new DeferredReply(read(state, call, 0)));
+    }
+
+    private CompletionStage<Object> read(SharedState state, ProcedureCall call, int loadCount) {
+        Result result = new Run(state, call, null, loadCount).result();
+        if (result instanceof Expanded expanded) {
+            return completedFuture(replyWithoutRequest((ExpandedCall) expanded.command()));
+        }
+        CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+        ((Unloaded) result)
+                .commands()
+                .get()
+                .thenAcceptAsync(
+                        commands -> store.load(runners.committed(), commands, () -> loaded.complete(true)),
+                        setup.replica());
+        long index = host.appliedIndex();
+        return loaded.thenCompose(done -> host.appliedIndex() < index
+                ? completedFuture(new Rejection(ErrorCode.PART_STARTING, "The replica is restoring its state."))
+                : readAgain(call, loadCount + 1));
+    }
+
+    /** A later committed state is at least as fresh as the first. */
+    private CompletionStage<Object> readAgain(ProcedureCall call, int loadCount) {
+        try {
+            return read(runners.committed(), call, loadCount);
+        } catch (RejectionException e) {
+            return completedFuture(e.rejection());
+        } catch (SlicesMovedException e) {
+            return completedFuture(e.rejection());
+        }
+    }
+
+    /** One expansion. */
+    private final class Run implements ProcedureCall.Source {
+        private final SharedState state;
+        private final ProcedureCall call;
+
+        /** Null for a read, which waits for no mailbox. */
+        private final @Nullable Predicate<String> isBusy;
+
+        private final int loadCount;
+        private final TransactionCounters.OfProcedure counts;
+
+        /** The replies to its commands, which a rehearsal cannot compute. */
+        private final List<ProcedureRehearsal.Replied> replies = new ArrayList<>(0);
+
+        // At most one is set, by the first interruption.
+        private @Nullable Result interruption;
+        private @Nullable RuntimeException failure;
+
+        Run(SharedState state, ProcedureCall call, @Nullable Predicate<String> isBusy, int loadCount) {
+            this.state = state;
+            this.call = call;
+            this.isBusy = isBusy;
+            this.loadCount = loadCount;
+            this.counts = counters.ofProcedure(call.name());
+        }
+
+        Result result() {
+            if (context.protocolVersion().getAsInt() < ProtocolVersion.EIGHTH) {
+                throw new RejectionException(Rejection.of("A replica runs procedures only with protocol version 8."
+                        + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
+            }
+            try {
+                return expand();
+            } catch (ProcedureCall.Interruption e) {
+                if (failure != null) {
+                    throw failure;
+                }
+                return Objects.requireNonNull(interruption);
+            }
+        }
+
+        private Result expand() {
+            ProcedureCall.Expansion expansion = Objects.requireNonNullElseGet(repeat(), this::runProcedure);
+            Transact request = expansion.request();
+            if (request != null) {
+                awaitTurn(request.participants(), request, false);
+            }
+            return new Expanded(
+                    new ExpandedCall(call, expansion), request == null ? List.of() : request.participants());
+        }
+
+        /** Returns the outcome that the call's key has stored; null if there is none. */
+        private ProcedureCall.@Nullable Expansion repeat() {
+            Transact lookup = call.lookup();
+            if (lookup == null) {
+                return null;
+            }
+            awaitTurn(lookup.participants(), lookup, true);
+            TransactionOutcome stored = outcomeOf(transactions.handle(state, lookup, Handling.NONE));
+            return stored.kind() == TransactionOutcome.Kind.DONE ? null : ProcedureCall.Expansion.of(stored);
+        }
+
+        private ProcedureCall.Expansion runProcedure() {
+            long startNanos = platform.nanoTime();
+            try {
+                ProcedureCall.Expansion expansion = call.expand(this);
+                requireRunning();
+                return expansion;
+            } finally {
+                long nanos = platform.nanoTime() - startNanos;
+                counts.nanos().add(nanos);
+                if (nanos >= SLOW_NANOS) {
+                    RateLimitedLogger.of(context.system())
+                            .on(LOG)
+                            .warn(
+                                    "Slow handler: the procedure {} took {} ms in {}, and the log's other commands had to wait. Do slow work before the call, and pass its result as a field.",
+                                    call.name(),
+                                    TimeUnit.NANOSECONDS.toMillis(nanos),
+                                    setup.group());
+                }
+            }
+        }
+
+        /** Interrupts the run unless {@code command}, which has these mailboxes, can be handled in this step. */
+        private void awaitTurn(List<String> mailboxes, Object command, boolean needsRehearsal) {
+            for (int i = 0; isBusy != null && i < mailboxes.size(); i++) {
+                if (isBusy.test(mailboxes.get(i))) {
+                    throw interrupt(new Postponed(mailboxes, null));
+                }
+            }
+            requireLoaded(List.of(command), needsRehearsal);
+            Object first = isBusy == null ? null : machine.prerequisite(state, command);
+            if (isBusy != null && first != null) {
+                String own = Objects.requireNonNull(addressing.addressOf(first).entityId());
+                List<String> all = new ArrayList<>(mailboxes);
+                all.add(own);
+                throw interrupt(new Postponed(all, isBusy.test(own) ? null : first));
+            }
+        }
+
+        /** @param needsRehearsal whether the procedure has more to read after these commands */
+        private void requireLoaded(List<?> commands, boolean needsRehearsal) {
+            if (store.isLoaded(state, commands)) {
+                return;
+            } else if (loadCount < MAX_LOADS) {
+                throw interrupt(new Unloaded(() -> needsRehearsal ? rehearse(commands) : completedFuture(commands)));
+            }
+            counts.blockingReads().increment();
+            store.loadNow(state, commands);
+        }
+
+        private CompletionStage<List<?>> rehearse(List<?> missing) {
+            ProcedureRehearsal rehearsal = new ProcedureRehearsal(context.system(), state, missing, replies);
+            return CompletableFuture.<List<?>>supplyAsync(
+                            () -> rehearsal.run(call), setup.stores().provider().readExecutor())
+                    .exceptionally(failure -> missing);
+        }
+
+        private ProcedureCall.Interruption interrupt(Result result) {
+            interruption = result;
+            return new ProcedureCall.Interruption();
+        }
+
+        private ProcedureCall.Interruption fail(RuntimeException cause) {
+            failure = cause;
+            return new ProcedureCall.Interruption();
+        }
+
+        private void requireRunning() {
+            if (interruption != null || failure != null) {
+                throw new ProcedureCall.Interruption();
+            }
+        }
+
+        @Override
+        public ActorSystem<?> system() {
+            return context.system();
+        }
+
+        @Override
+        public boolean isRehearsal() {
+            return false;
+        }
+
+        @Override
+        public Object stateOf(String part) {
+            return Objects.requireNonNull(runners.running(part)).stateIn(state);
+        }
+
+        @Override
+        public Object read(InPart step) {
+            requireRunning();
+            try {
+                awaitTurn(step.value() instanceof Envelope ? List.of(step.key()) : List.of(), step, true);
+                Object reply = transactions.read(state, step, Handling.NONE);
+                replies.add(new ProcedureRehearsal.Replied(step, reply));
+                return reply;
+            } catch (RuntimeException e) {
+                throw fail(e);
+            }
+        }
+
+        @Override
+        public void load(List<InPart> steps) {
+            requireRunning();
+            requireLoaded(steps, true);
+        }
+
+        /** After a rehearsal, the rows are in the caches of the store and the operating system. */
+        @Override
+        public void beforeStoredQuery() {
+            requireRunning();
+            if (loadCount == 0) {
+                throw interrupt(new Unloaded(() -> rehearse(List.of())));
+            }
+        }
+
+        @Override
+        public ProcedureCall.Interruption reject(Rejection reason) {
+            requireRunning();
+            return fail(new RejectionException(reason));
+        }
+    }
+}

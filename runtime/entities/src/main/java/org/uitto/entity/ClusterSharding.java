@@ -157,6 +157,18 @@ public final class ClusterSharding implements Extension {
     }
 
     /**
+     * Aborts the procedure that runs on this thread, if there is one. Call it before work that may wait for
+     * {@code entity} on another thread, where Uitto could not refuse the request.
+     *
+     * @throws IllegalStateException inside a procedure
+     */
+    public static void requireNoProcedure(EntityRef<?> entity) {
+        if (TransactionScope.isInProcedure()) {
+            throw TransactionScope.refuseInProcedure(entity.getTypeKey().name(), "\"" + entity.getEntityId() + "\"");
+        }
+    }
+
+    /**
      * Returns the router of a type. Not for users.
      *
      * @hidden

@@ -30,7 +30,6 @@ import org.uitto.entity.records.RecordCommand.Delete;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.idempotency.ResultCodec;
-import org.uitto.replicated.internal.part.TransactionScope;
 
 /**
  * Creates, reads, updates and deletes the records of a {@link RecordBehavior}, on any node or client. Each call is linearizable for each record.
@@ -237,7 +236,6 @@ public final class Records<T> {
     }
 
     <R> CompletableFuture<R> run(Function<RecordCall<T, R>, CompletionStage<R>> steps) {
-        TransactionScope.requireNoProcedure("the records of", typeKey.name());
         return new RecordCall<T, R>(system, typeKey, options).run(steps);
     }
 }

@@ -13,7 +13,6 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.SequenceBehavior.Reserve;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.InvalidArgumentException;
-import org.uitto.replicated.internal.part.TransactionScope;
 
 /**
  * Generates numeric ids, on any node or client. No two calls for one name get the same number. Each instance reserves {@value #BLOCK_SIZE} numbers
@@ -78,7 +77,7 @@ public final class Sequence {
 
     /** Returns an unused number. If a block has to be reserved, it fails like {@link Records#update}; calling it again is always safe. */
     public synchronized CompletionStage<Long> next() {
-        TransactionScope.requireNoProcedure("the sequence", ref.getEntityId());
+        ClusterSharding.requireNoProcedure(ref);
         if (next < end) {
             return completedFuture(next++);
         }

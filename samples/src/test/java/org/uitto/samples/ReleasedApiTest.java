@@ -1,5 +1,7 @@
 package org.uitto.samples;
 
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.File;
@@ -65,29 +67,10 @@ class ReleasedApiTest {
         assertCompatible(incompatibilities);
     }
 
-    @Test
-    void keepsTheApiOfTheSecondRelease() throws IOException {
-        assertCompatible(compare(ReleasedJar.pathOfSecond(), THIS_VERSION).incompatibilities());
-    }
-
-    @Test
-    void keepsTheApiOfTheThirdRelease() throws IOException {
-        assertCompatible(compare(ReleasedJar.pathOfThird(), THIS_VERSION).incompatibilities());
-    }
-
-    @Test
-    void keepsTheApiOfTheFourthRelease() throws IOException {
-        assertCompatible(compare(ReleasedJar.pathOfFourth(), THIS_VERSION).incompatibilities());
-    }
-
-    @Test
-    void keepsTheApiOfTheFifthRelease() throws IOException {
-        assertCompatible(compare(ReleasedJar.pathOfFifth(), THIS_VERSION).incompatibilities());
-    }
-
-    @Test
-    void keepsTheApiOfTheSixthRelease() throws IOException {
-        assertCompatible(compare(ReleasedJar.pathOfSixth(), THIS_VERSION).incompatibilities());
+    @ParameterizedTest
+    @MethodSource("org.uitto.samples.ReleasedDataTest#laterReleases")
+    void keepsTheApiOfALaterRelease(int release) throws IOException {
+        assertCompatible(compare(ReleasedJar.path(release), THIS_VERSION).incompatibilities());
     }
 
     @Test

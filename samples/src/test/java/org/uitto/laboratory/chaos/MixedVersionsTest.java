@@ -73,23 +73,16 @@ class MixedVersionsTest {
         rollBackAndUpgrade(inTurn(2), hasAgreedOnSecond);
     }
 
-    /** The groups are at protocol version 3. The other tests cover the earlier versions. */
+    /** The groups are at the protocol version of their release. The other tests cover the earlier versions. */
     @Tag("long")
-    @Test
-    void aClusterOfTheThirdReleaseCanBeRolledBackUntilUpgrade() throws Exception {
-        rollBackAndUpgrade(inTurn(3), true);
+    @ParameterizedTest
+    @MethodSource("releasesFromTheThird")
+    void aClusterOfAnOlderReleaseCanBeRolledBackUntilUpgrade(int release) throws Exception {
+        rollBackAndUpgrade(inTurn(release), true);
     }
 
-    @Tag("long")
-    @Test
-    void aClusterOfTheFourthReleaseCanBeRolledBackUntilUpgrade() throws Exception {
-        rollBackAndUpgrade(inTurn(4), true);
-    }
-
-    @Tag("long")
-    @Test
-    void aClusterOfTheFifthReleaseCanBeRolledBackUntilUpgrade() throws Exception {
-        rollBackAndUpgrade(inTurn(5), true);
+    static IntStream releasesFromTheThird() {
+        return IntStream.range(3, ReleasedJar.LAST);
     }
 
     @Tag("long")

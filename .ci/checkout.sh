@@ -40,8 +40,9 @@ tagged_classes() {
     awk '{ class = $0; sub(/.*\/java\//, "", class); sub(/\.java$/, "", class); gsub(/\//, ".", class); print class "\t" $0 }'
 }
 
+# A class that is long as a whole may inherit thorough tests, which then do not run.
 thorough_classes() {
-  tagged_classes '"thorough"|Seeds.TAG'
+  tagged_classes '"thorough"|Seeds.TAG' | grep -v -F -f <(tests_matching '^@Tag\("long"\)')
 }
 
 # Prints the results of Surefire's reports; see reports.awk. The arguments are conditions of find that select the reports.

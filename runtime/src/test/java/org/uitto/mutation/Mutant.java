@@ -65,7 +65,7 @@ final class Mutant {
     String runDetector() throws IOException, InterruptedException {
         Path lab = root.resolve("samples/lab/target");
         if (!Files.isDirectory(lab.resolve("test-classes"))) {
-            throw new IllegalStateException("The simulations are not compiled. Run \"mvn test-compile\" first.");
+            throw new IllegalStateException("The simulations are not compiled. Use .ci/mutants.");
         }
         List<String> classPath = new ArrayList<>(
                 List.of(classes().toString(), CLASS_PATH, lab.resolve("classes").toString()));

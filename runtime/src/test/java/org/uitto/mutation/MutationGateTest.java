@@ -19,9 +19,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the bugs in {@code mutations.txt} are detected. Running all of them takes many minutes: use
- * {@code -Duitto.mutations=all}, or select some with {@code -Duitto.mutations=C1,D2}. A full run writes the table in
- * runtime/src/test/mutations.md.
+ * Checks that the bugs in {@code mutations.txt} are detected. Running all of them takes many minutes, so only
+ * {@code .ci/mutants} does that. A full run writes the table in runtime/src/test/mutations.md.
  */
 class MutationGateTest {
     private static final Path ROOT = Path.of(System.getProperty("uitto.root", ".."));
@@ -75,6 +74,13 @@ class MutationGateTest {
     @EnabledIfSystemProperty(named = "uitto.mutations", matches = ".+")
     void eachMutationIsDetected(@TempDir Path folder) throws IOException, InterruptedException {
         List<String> chosen = List.of(System.getProperty("uitto.mutations").split(",", -1));
+        for (String scenario : chosen) {
+            assertTrue(
+                    scenario.equals("all")
+                            || all.stream()
+                                    .anyMatch(mutation -> mutation.scenarios().contains(scenario)),
+                    () -> "No mutation in mutations.txt has the scenario " + scenario);
+        }
         Map<Mutation, String> noticed = new LinkedHashMap<>();
         List<String> missed = new ArrayList<>();
         for (Mutation mutation : all) {

@@ -27,8 +27,6 @@ public final class ReleasedJar {
         return path(2);
     }
 
-    
-
     /** Returns the absolute path of the jar of version 0.5. */
     public static String pathOfFifth() {
         return path(5);

@@ -23,7 +23,7 @@ public final class SeaweedFs implements AutoCloseable {
     /** For processes that use the server. */
     public static final String JAVA_OPTION = "-Daws.disableEc2Metadata=true";
 
-    /** Where {@code .ci/common.sh} installs it. */
+    /** Where {@code .ci/install.sh} installs it. */
     private static final Path PROGRAM =
             Path.of(System.getProperty("user.home"), ".cache/uitto-programs/seaweedfs/bin/weed");
 
@@ -34,7 +34,7 @@ public final class SeaweedFs implements AutoCloseable {
 
     /** Starts the server with its data in {@code folder}, or skips the test if it is not installed. */
     public SeaweedFs(Path folder, IntSupplier freePorts) throws IOException {
-        assumeTrue(Files.isExecutable(PROGRAM), PROGRAM + " is missing; see .ci/common.sh");
+        assumeTrue(Files.isExecutable(PROGRAM), PROGRAM + " is missing; see .ci/install.sh");
         System.setProperty("aws.disableEc2Metadata", "true");
         Path identities =
                 Files.writeString(Files.createDirectories(folder).resolve("s3.json"), """

@@ -87,10 +87,16 @@ public final class Lookout {
             } else {
                 diagnoses.put(
                         contact,
-                        "it runs no replica of " + group + ", only of " + hosted
-                                + "; has it been started there? If the application no longer has it, run \"retire\"");
+                        "it runs no replica of " + group + ", only of " + hosted + "; " + howToStart(group)
+                                + " If the application no longer has it, run \"retire\"");
             }
         });
+    }
+
+    private static String howToStart(String group) {
+        return group.startsWith("entities-")
+                ? "the entity type is probably not initialized there. Check its name, and call ClusterSharding.init for it on each node."
+                : "has it been started there?";
     }
 
     /** Returns why a TCP connection to {@code contact} fails; empty if it succeeds. */

@@ -49,47 +49,47 @@ public final class BlockingRecords<T> {
 
     /** Stores a new record. Returns false, and changes nothing, if the id already has one. */
     public boolean create(String id, T value) {
-        return call(own -> own.create(id, value));
+        return call(true, own -> own.create(id, value));
     }
 
     /** Reads a record. */
     public Optional<T> get(String id) {
-        return call(own -> own.get(id));
+        return call(false, own -> own.get(id));
     }
 
     /** Reads several records; see {@link Records#getAll}. */
     public Map<String, T> getAll(Collection<String> ids) {
-        return call(own -> own.getAll(ids));
+        return call(false, own -> own.getAll(ids));
     }
 
     /** Reads the records that a query selects; see {@link Records#list}. */
     public Map<String, T> list(ViewQuery<?> query) {
-        return call(own -> own.list(query));
+        return call(false, own -> own.list(query));
     }
 
     /** Reads all records; see {@link Records#all}. */
     public Map<String, T> all() {
-        return call(Records::all);
+        return call(false, Records::all);
     }
 
     /** Reads the record that has a unique key. */
     public Optional<T> find(Unique<T> unique, Key key) {
-        return call(own -> own.find(unique, key));
+        return call(false, own -> own.find(unique, key));
     }
 
     /** Replaces a record atomically; see {@link Records#update}. The function runs on the calling thread. */
     public Optional<T> update(String id, UnaryOperator<T> change) {
-        return call(own -> own.update(id, change));
+        return call(true, own -> own.update(id, change));
     }
 
     /** Stores a record, whether or not the id has one; see {@link Records#put}. */
     public void put(String id, T value) {
-        call(own -> own.put(id, value));
+        call(true, own -> own.put(id, value));
     }
 
     /** Deletes a record, and returns whether it existed. */
     public boolean delete(String id) {
-        return call(own -> own.delete(id));
+        return call(true, own -> own.delete(id));
     }
 
     /** Returns the query of a view of these records, to run with {@link #list} or {@link #await}. */
@@ -99,11 +99,12 @@ public final class BlockingRecords<T> {
 
     /** Passes the timeout to a request and waits for its result, as in {@code await(query::count)}. */
     public <R> R await(Function<Duration, CompletionStage<R>> request) {
-        return call(own -> own.<R>run(call -> request.apply(own.options.timeout())));
+        // The request may be a write.
+        return call(true, own -> own.<R>run(call -> request.apply(own.options.timeout())));
     }
 
     /** Runs the callbacks of a call on this thread. It has a deadline of its own, because the actor system may terminate. */
-    private <R> R call(Function<Records<T>, CompletionStage<R>> method) {
+    private <R> R call(boolean isWrite, Function<Records<T>, CompletionStage<R>> method) {
         BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
         long endNanos = System.nanoTime() + records.options.timeout().toNanos();
         CompletableFuture<R> result = method.apply(records.on(callbacks::add)).toCompletableFuture();
@@ -111,7 +112,7 @@ public final class BlockingRecords<T> {
             while (!result.isDone()) {
                 Runnable next = callbacks.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
                 if (next == null) {
-                    throw RecordCall.timedOut(records.typeKey, records.options.timeout())
+                    throw RecordCall.timedOut(records.typeKey, records.options.timeout(), isWrite)
                             .withCaller();
                 }
                 next.run();
@@ -119,8 +120,7 @@ public final class BlockingRecords<T> {
             return result.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ReplicationException.UnknownOutcome("A call to the records of " + records.typeKey.name()
-                            + " was interrupted. A write may still take effect.")
+            throw RecordCall.unfinished(records.typeKey, "was interrupted", isWrite)
                     .withCaller();
         } catch (CompletionException e) {
             throw withCaller(e.getCause() instanceof RuntimeException cause ? cause : e);

@@ -2,14 +2,20 @@ package org.uitto.entity.records;
 
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.entity.records.RecordCommand.CopyDiffers;
+import org.uitto.entity.records.RecordCommand.Current;
 import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Reply;
-import org.uitto.replicated.KeyedAttempt;
 import org.uitto.replicated.RequiresAllFields;
+import org.uitto.replicated.internal.idempotency.FencedAttempt;
+import org.uitto.replicated.internal.idempotency.KeyFences;
 
 /** The messages of an update with an idempotency key, in protocol version 7; see {@code docs/internals/mechanisms/idempotency.md}. */
 final class KeyedUpdate {
+    /** Precedes the leader's mark in the version of a {@link Pending}, which callers of all releases send back. */
+    private static final char MARK_SEPARATOR = '/';
+
     private KeyedUpdate() {}
 
     /**
@@ -17,7 +23,7 @@ final class KeyedUpdate {
      *
      * @param isPut whether the absence of the record is no outcome, because the caller will create it
      */
-    record Lookup<T>(boolean isPut, ActorRef<Reply<T>> replyTo) implements RecordCommand<T>, KeyedAttempt {
+    record Lookup<T>(boolean isPut, ActorRef<Reply<T>> replyTo) implements RecordCommand<T>, FencedAttempt.Read {
         @Override
         public Object standIn() {
             return new Get<T>(replyTo.unsafeUpcast());
@@ -37,7 +43,7 @@ final class KeyedUpdate {
             Optional<Long> digest,
             boolean isPut,
             ActorRef<Reply<T>> replyTo)
-            implements RecordCommand<T>, RequiresAllFields, KeyedAttempt {
+            implements RecordCommand<T>, RequiresAllFields, FencedAttempt.Write {
         @Override
         public boolean mayLackRemovedFields() {
             return true;
@@ -45,12 +51,41 @@ final class KeyedUpdate {
 
         @Override
         public Object standIn() {
-            return new Lookup<>(isPut, replyTo).standIn();
+            return asRead().standIn();
+        }
+
+        @Override
+        public Lookup<T> asRead() {
+            return new Lookup<>(isPut, replyTo);
+        }
+
+        @Override
+        public long mark() {
+            int separator = version.indexOf(MARK_SEPARATOR);
+            return separator < 0 ? KeyFences.NO_MARK : Long.parseLong(version.substring(separator + 1), 16);
+        }
+
+        /** Returns the version of the record that the value was computed from. */
+        String versionWithoutMark() {
+            int separator = version.indexOf(MARK_SEPARATOR);
+            return separator < 0 ? version : version.substring(0, separator);
         }
     }
 
     /** The key is still unused, and {@code reply} is not stored. */
-    record Pending<T>(Reply<T> reply) implements Reply<T>, KeyedAttempt.Provisional {}
+    record Pending<T>(Reply<T> reply) implements Reply<T>, FencedAttempt.Reply {
+        @Override
+        public Pending<T> withMark(long mark) {
+            return new Pending<>(
+                    reply instanceof CopyDiffers<T> differs
+                            ? new CopyDiffers<>(marked(differs.current(), mark), differs.fields())
+                            : marked((Current<T>) reply, mark));
+        }
+
+        private Current<T> marked(Current<T> current, long mark) {
+            return new Current<>(current.value(), current.version() + MARK_SEPARATOR + Long.toHexString(mark));
+        }
+    }
 
     /** The outcome of an update without a fingerprint, with what a repeat needs to compare its function. */
     record Committed<T>(T before, T value, long digest) implements Reply<T> {}

@@ -139,7 +139,7 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
     private Effect<Changed<T>, T> commit(Optional<T> stored, Commit<T> commit) {
         Optional<Reply<T>> conflict = commit.isPut() && stored.isEmpty()
                 ? Optional.empty()
-                : conflict(current(stored), commit.version(), commit.received());
+                : conflict(current(stored), commit.versionWithoutMark(), commit.received());
         return conflict.isPresent()
                 ? Effect().reply(commit.replyTo(), pendingIfPresent(stored, conflict.get()))
                 : Effect()

@@ -40,9 +40,11 @@ final class RecordCall<T, Result> {
     final ActorSystem<?> system;
     final EntityTypeKey<RecordCommand<T>> typeKey;
     final Options options;
+    private final boolean isWrite;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
 
-    RecordCall(ActorSystem<?> system, EntityTypeKey<RecordCommand<T>> typeKey, Options options) {
+    RecordCall(ActorSystem<?> system, EntityTypeKey<RecordCommand<T>> typeKey, Options options, boolean isWrite) {
+        this.isWrite = isWrite;
         this.system = system;
         this.typeKey = typeKey;
         this.options = options;
@@ -79,21 +81,30 @@ final class RecordCall<T, Result> {
                         to.complete(value);
                     } else {
                         to.completeExceptionally(
-                                cause instanceof TimeoutException ? timedOut(typeKey, options.timeout()) : cause);
+                                cause instanceof TimeoutException
+                                        ? timedOut(typeKey, options.timeout(), isWrite)
+                                        : cause);
                     }
                 },
                 executor);
     }
 
-    static ReplicationException timedOut(EntityTypeKey<?> typeKey, Duration timeout) {
+    static ReplicationException timedOut(EntityTypeKey<?> typeKey, Duration timeout, boolean isWrite) {
+        return unfinished(typeKey, "timed out after " + timeout.toMillis() + " ms", isWrite);
+    }
+
+    static ReplicationException unfinished(EntityTypeKey<?> typeKey, String event, boolean isWrite) {
         return new ReplicationException.UnknownOutcome(
-                "A call to the records of " + typeKey.name() + " timed out after " + timeout.toMillis()
-                        + " ms. A write may still take effect, so repeat it only with the same idempotency key.");
+                isWrite
+                        ? "A call to the records of " + typeKey.name() + " " + event
+                                + ". A write may still take effect, so repeat it only with the same idempotency key."
+                        : "A read of the records of " + typeKey.name() + " " + event
+                                + ". Repeat it. If its result is large, read it in pages, or use withTimeout.");
     }
 
     void requirePending() {
         if (result.isDone()) {
-            throw timedOut(typeKey, options.timeout());
+            throw timedOut(typeKey, options.timeout(), isWrite);
         }
     }
 

@@ -130,7 +130,7 @@ public final class Records<T> {
 
     /** Reads a record. */
     public CompletionStage<Optional<T>> get(String id) {
-        return run(call -> call.get(id));
+        return read(call -> call.get(id));
     }
 
     /** Reads up to {@value #MAX_IDS} records, and returns those that exist, in the order of {@code ids}. They are no snapshot. */
@@ -141,7 +141,7 @@ public final class Records<T> {
         }
         List<String> different = ids.stream().distinct().toList();
         different.forEach(this::refFor); // Refuses an invalid id at once.
-        return run(call -> call.getAll(different, new LinkedHashMap<>()));
+        return read(call -> call.getAll(different, new LinkedHashMap<>()));
     }
 
     /**
@@ -156,12 +156,12 @@ public final class Records<T> {
         if (!view.typeKey().equals(typeKey)) {
             throw new IllegalArgumentException("The records of " + typeKey.name() + " cannot list the " + view);
         }
-        return run(call -> new RecordListing<>(call).list(view, query));
+        return read(call -> new RecordListing<>(call).list(view, query));
     }
 
     /** Reads all records, in the order of their ids as strings. As for {@link #list}, they are no snapshot, and must fit in memory and the timeout. */
     public CompletionStage<Map<String, T>> all() {
-        return run(call -> new RecordListing<>(call).all());
+        return read(call -> new RecordListing<>(call).all());
     }
 
     /** Reads the record that has a unique key. */
@@ -170,7 +170,7 @@ public final class Records<T> {
             throw new IllegalArgumentException("The unique key " + unique.name() + " belongs to "
                     + unique.typeKey().name() + ", not to " + typeKey.name());
         }
-        return run(call -> call.find(unique, key));
+        return read(call -> call.find(unique, key));
     }
 
     /**
@@ -236,6 +236,10 @@ public final class Records<T> {
     }
 
     <R> CompletableFuture<R> run(Function<RecordCall<T, R>, CompletionStage<R>> steps) {
-        return new RecordCall<T, R>(system, typeKey, options).run(steps);
+        return new RecordCall<T, R>(system, typeKey, options, true).run(steps);
+    }
+
+    private <R> CompletableFuture<R> read(Function<RecordCall<T, R>, CompletionStage<R>> steps) {
+        return new RecordCall<T, R>(system, typeKey, options, false).run(steps);
     }
 }

@@ -87,7 +87,8 @@ final class CallExpansion {
         }
         Transact.Header header =
                 call.transactionKey().committing(List.of(), resultStep, encoded).with(call.replyTo());
-        return new Expansion(new Transact(header, steps), outcome -> replyTo(outcome, resultStep, encoded));
+        return new Expansion(
+                new Transact(header, steps, call.mark()), outcome -> replyTo(outcome, resultStep, encoded));
     }
 
     /** The caller gets only the result, because it knows none of the steps. */

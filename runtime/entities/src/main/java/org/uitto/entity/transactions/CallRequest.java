@@ -16,6 +16,7 @@ import org.uitto.replicated.internal.part.TransactionOutcome;
  * @param procedure see {@link ProcedureCodec}
  * @param parts those of the entity types that the procedure may use. The caller has checked that they are in this log
  * @param key the idempotency key; empty for none
+ * @param mark see {@link Transact#mark}
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record CallRequest(
@@ -26,6 +27,7 @@ record CallRequest(
         List<String> parts,
         String key,
         long fingerprint,
+        long mark,
         ActorRef<TransactionOutcome> replyTo)
         implements ProcedureCall, KryoSerializable {
     @Override
@@ -42,7 +44,7 @@ record CallRequest(
         return key.isEmpty()
                 ? null
                 : new Transact(
-                        transactionKey().reading(Transact.Mode.CHECK, List.of()).with(replyTo), List.of());
+                        transactionKey().reading(Transact.Mode.CHECK, List.of()).with(replyTo), List.of(), mark);
     }
 
     @Override

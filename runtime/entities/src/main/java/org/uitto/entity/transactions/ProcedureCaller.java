@@ -131,7 +131,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     }
 
     @Override
-    public Object request(List<InPart> steps, ActorRef<TransactionOutcome> replyTo) {
+    public Object request(List<InPart> steps, long mark, ActorRef<TransactionOutcome> replyTo) {
         List<String> parts = new ArrayList<>(steps.size());
         steps.forEach(step -> parts.add(step.part()));
         return new CallRequest(
@@ -142,6 +142,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
                 parts,
                 key.key(),
                 key.fingerprint(),
+                mark == Transact.NO_MARK ? Transact.OUTDATED_MARK : mark,
                 replyTo);
     }
 

@@ -40,6 +40,9 @@ final class ReadSteps implements Reads {
     /** The leader holds the replies of parallel reads in memory. */
     private static final int MAX_PARALLEL_READS = 50;
 
+    /** The most prefixes and entities that the leader checks for one commit. A further query protects its whole type. */
+    private static final int MAX_PROTECTED = 50_000;
+
     /** The number of reads from an attempt's cache at which {@link #onRepeatedRead} starts to check. */
     private static final int MANY_REPEATED_READS = 128;
 
@@ -51,6 +54,7 @@ final class ReadSteps implements Reads {
     private final long startNanos;
     private long repeatedReadCount;
     private int checkedStepCount;
+    private int protectedCount;
 
     /** The conflict that has ended the function early; null if none has. */
     @Nullable
@@ -185,7 +189,14 @@ final class ReadSteps implements Reads {
             RangeCommand.Mark mark,
             Optional<RangeCommand.Selection> view,
             List<String> entityIds) {
-        add(client.step(type, new RangeCommand.Check<>(mark, view, entityIds, client.noReplyTo())), NOT_COMPARED);
+        int size = entityIds.size()
+                + view.map(selection -> selection.merged().size()).orElse(0);
+        boolean fits = protectedCount + size <= MAX_PROTECTED;
+        protectedCount += fits ? size : 0;
+        var check = fits
+                ? new RangeCommand.Check<>(mark, view, entityIds, client.noReplyTo())
+                : new RangeCommand.Check<>(mark, Optional.empty(), List.of(), client.noReplyTo());
+        add(client.step(type, check), NOT_COMPARED);
     }
 
     /** Runs a query and protects its range. Without a limit, it must have at most one page. */

@@ -111,6 +111,7 @@ final class TransactionClient implements Extension {
         CompletableFuture<T> result = CompletionStageConverter.direct(request).toCompletableFuture();
         // It may first wait for its route. Its timers end with the actor system.
         if (!waitFor(result, timeout.multipliedBy(2).plus(TIMEOUT_MARGIN))) {
+            request.toCompletableFuture().cancel(false); // It is not sent after this.
             throw (Thread.currentThread().isInterrupted()
                             ? new ReplicationException.UnknownOutcome(
                                     "The transaction was interrupted" + TransactionSender.MAY_TAKE_EFFECT + ".")
@@ -137,8 +138,13 @@ final class TransactionClient implements Extension {
         try {
             return await(request, timeout);
         } catch (ReplicationException.UnknownOutcome e) {
-            throw unread(e).withCaller();
+            throw (Thread.currentThread().isInterrupted() ? interruptedBeforeCommit() : unread(e)).withCaller();
         }
+    }
+
+    static ReplicationException interruptedBeforeCommit() {
+        return new ReplicationException.NotLeader(
+                "This call of the transaction had no effect, because its thread was interrupted before the commit.");
     }
 
     /** Returns the cause of a failed request that changes nothing. */

@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.transaction.RangeCommand;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.ReplicationException;
@@ -16,6 +18,14 @@ import org.uitto.text.internal.Durations;
 
 /** One call of {@link Transactions#run}, with all its attempts. Not thread-safe. */
 final class TransactionRun<R> {
+    /** The conflicts after which the next attempt starts at once. Each further one adds 1 ms to the pause. */
+    private static final int CONFLICTS_WITHOUT_PAUSE = 3;
+
+    private static final int MAX_PAUSE_MILLIS = 50;
+
+    /** The conflicts with a leader that lacks a view, after which the type is too busy to query it. */
+    private static final int MAX_CONFLICTS_WITHOUT_VIEW = 10;
+
     private final TransactionClient client;
     private final TransactionKey key;
     private final Duration timeout;
@@ -24,6 +34,8 @@ final class TransactionRun<R> {
     private final long startNanos;
     private final Set<String> completeVersions = new HashSet<>();
     private EntityTurns.@Nullable Turn turn;
+    private int conflictCount;
+    private int conflictCountWithoutView;
 
     TransactionRun(
             TransactionClient client,
@@ -78,7 +90,7 @@ final class TransactionRun<R> {
             if (outcome.kind() == TransactionOutcome.Kind.REPEATED) {
                 return TransactionKey.resultOf(outcome, client.results);
             } else if (outcome.kind() == TransactionOutcome.Kind.CONFLICT) {
-                awaitTurn(reads.subjectOf(outcome));
+                awaitNextAttempt(reads.subjectOf(outcome), outcome.doubt());
             } else if (!needsNoCopy(outcome, attempt)) {
                 complete(attempt, outcome);
                 return nullable(result);
@@ -153,20 +165,41 @@ final class TransactionRun<R> {
     }
 
     /** Holds one turn at a time, so that no two calls wait for each other. */
-    private void awaitTurn(String entity) {
-        if (turn == null || !turn.entity.equals(entity)) {
+    private void awaitNextAttempt(String entity, String doubt) {
+        if (doubt.equals(RangeCommand.LACKS_VIEW) && ++conflictCountWithoutView >= MAX_CONFLICTS_WITHOUT_VIEW) {
+            throw new ReplicationException.ViewUnavailable(
+                            "The transaction had no effect, because its query of " + entity + " cannot be checked: "
+                                    + doubt
+                                    + ", and the type has changed during each attempt. Finish the rolling update. To avoid this,"
+                                    + " deploy a view before transactions use it; see docs/guide/views.md.",
+                            false)
+                    .withCaller();
+        } else if (turn == null || !turn.entity.equals(entity)) {
             if (turn != null) {
                 turn.end();
             }
             turn = client.turns.take(entity);
         }
-        Duration remaining = timeout.minusNanos(client.node.nanoTime() - startNanos);
-        if (remaining.isNegative() || !client.waitFor(turn.start, remaining)) {
-            throw new ReplicationException.Conflict(
-                            "The transaction had no effect, because " + entity + " has changed during each attempt for "
-                                    + Durations.format(timeout)
-                                    + ". Change a busy entity with write, without reading it, and keep the time out of the replies to reads; see docs/guide/transactions.md.")
-                    .withCaller();
+        if (++conflictCount > CONFLICTS_WITHOUT_PAUSE) {
+            int pauseMillis = Math.min(conflictCount - CONFLICTS_WITHOUT_PAUSE, MAX_PAUSE_MILLIS);
+            client.waitFor(new CompletableFuture<>(), Duration.ofMillis(pauseMillis));
         }
+        Duration remaining = timeout.minusNanos(client.node.nanoTime() - startNanos);
+        boolean hasTurn = !remaining.isNegative() && client.waitFor(turn.start, remaining);
+        if (Thread.currentThread().isInterrupted()) {
+            throw TransactionClient.interruptedBeforeCommit().withCaller();
+        } else if (!hasTurn) {
+            throw conflict(entity, doubt).withCaller();
+        }
+    }
+
+    private ReplicationException conflict(String entity, String doubt) {
+        String cause = doubt.isEmpty()
+                ? entity + " has changed"
+                : "the leader could not tell whether " + entity + " has changed: " + doubt;
+        return new ReplicationException.Conflict("The transaction had no effect, because each attempt for "
+                + Durations.format(timeout) + " has had a conflict (" + conflictCount + " in all). In the last one, "
+                + cause + ". Make the function a procedure, and run it with Transactions.call, which has no conflicts."
+                + " If a reply to a read contains the time, remove that; see docs/guide/transactions.md.");
     }
 }

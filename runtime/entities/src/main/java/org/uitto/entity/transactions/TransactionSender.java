@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -57,8 +58,8 @@ final class TransactionSender {
         Transact.Header with(ActorRef<TransactionOutcome> replyTo);
 
         /** Returns the message. That of a procedure only names the parts of the steps. */
-        default Object request(List<InPart> steps, ActorRef<TransactionOutcome> replyTo) {
-            return new Transact(with(replyTo), steps);
+        default Object request(List<InPart> steps, long mark, ActorRef<TransactionOutcome> replyTo) {
+            return new Transact(with(replyTo), steps, mark);
         }
 
         /** Returns null if the leader must handle it as a command. */
@@ -69,7 +70,11 @@ final class TransactionSender {
 
     /** @param number its place among the requests of this process */
     private record Request(
-            long number, List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {}
+            long number, List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {
+        Request withTimeout(Duration remaining) {
+            return new Request(number, steps, mode, header, remaining);
+        }
+    }
 
     /** A request whose routes were unknown, or that follows such a one. */
     private record Waiting(
@@ -84,6 +89,9 @@ final class TransactionSender {
     private final LogRoutes routes;
     private final TransactionCounters counters;
     private final AtomicLong requestCount = new AtomicLong();
+
+    /** The latest mark of each log that has replied to a request with a key. */
+    private final Map<String, Long> marks = new ConcurrentHashMap<>();
 
     /** In the order of their numbers. Guarded by this object's lock. */
     private final List<Waiting> waiting = new ArrayList<>();
@@ -134,7 +142,7 @@ final class TransactionSender {
                     notSent(
                             request.request,
                             "no leader has replied within " + Durations.format(request.request.timeout)
-                                    + ". Check with \"uitto status\" that the nodes run these types, and that none is being moved"));
+                                    + ". Check with \"uitto status\" that the nodes have initialized these types with ClusterSharding.init, and that none is being moved"));
             sendReady();
         }
     }
@@ -202,7 +210,7 @@ final class TransactionSender {
 
     /**
      * The first lookup of a key may have preceded a move, or missed a log. This one follows the cut, and so finds every transaction that the former
-     * logs have committed for these types.
+     * logs have committed for these types. It also gets the first mark of a log.
      */
     private void askUnlessStored(
             String log,
@@ -210,9 +218,11 @@ final class TransactionSender {
             List<InPart> steps,
             Request request,
             CompletableFuture<TransactionOutcome> result) {
-        Transact.Header header =
-                formerLogs.isEmpty() ? null : request.header.with(node.system().ignoreRef());
-        if (header == null || header.key().isEmpty()) {
+        Transact.Header header = request.header.with(node.system().ignoreRef());
+        if (!header.key().isEmpty() && !marks.containsKey(log)) {
+            formerLogs.add(log);
+        }
+        if (header.key().isEmpty() || formerLogs.isEmpty()) {
             ask(log, steps, request, result);
             return;
         }
@@ -249,26 +259,37 @@ final class TransactionSender {
 
     private void ask(String log, List<InPart> steps, Request request, CompletableFuture<TransactionOutcome> result) {
         long startNanos = node.nanoTime();
+        boolean hasKey = !request.header.with(node.system().ignoreRef()).key().isEmpty();
+        long mark = hasKey && request.mode == Transact.Mode.COMMIT
+                ? marks.getOrDefault(log, Transact.NO_MARK)
+                : Transact.NO_MARK;
+        if (result.isDone()) {
+            return; // Its caller was interrupted. The mark may be that of a later call, and would pass its fence.
+        }
         Consistency level = request.header.level();
         AskPattern.<Object, TransactionOutcome>ask(
                         node.ref(log),
                         replyTo -> level == null
-                                ? request.header.request(steps, replyTo)
-                                : new ReadOnlyRequest(level, request.header.request(steps, replyTo)),
+                                ? request.header.request(steps, mark, replyTo)
+                                : new ReadOnlyRequest(level, request.header.request(steps, mark, replyTo)),
                         request.timeout,
                         node.system().scheduler())
                 .whenCompleteAsync(
                         (outcome, failure) -> {
-                            if (failure == null) {
+                            Duration remaining = request.timeout.minusNanos(node.nanoTime() - startNanos);
+                            if (failure != null) {
+                                onFailure(log, request, StageFailures.causeOf(failure), remaining, result);
+                                return;
+                            } else if (hasKey && outcome.mayHaveMark(request.mode)) {
+                                marks.put(log, outcome.mark());
+                            }
+                            if (!outcome.isFencedOut()) {
                                 count(log, request.mode, outcome.kind());
                                 result.complete(outcome);
+                            } else if (remaining.toMillis() > 0) {
+                                ask(log, steps, request.withTimeout(remaining), result);
                             } else {
-                                onFailure(
-                                        log,
-                                        request,
-                                        StageFailures.causeOf(failure),
-                                        request.timeout.minusNanos(node.nanoTime() - startNanos),
-                                        result);
+                                result.completeExceptionally(notSent(request, "its timeout has ended"));
                             }
                         },
                         Runnable::run);
@@ -295,10 +316,7 @@ final class TransactionSender {
             if (remaining.compareTo(MOVE_DELAY.multipliedBy(2)) > 0) {
                 CompletableFuture<Boolean> delay = new CompletableFuture<>();
                 node.schedule(MOVE_DELAY, () -> delay.complete(true));
-                enqueue(
-                        new Request(request.number, request.steps, request.mode, request.header, remaining),
-                        delay,
-                        result);
+                enqueue(request.withTimeout(remaining), delay, result);
             } else {
                 result.completeExceptionally(notSent(request, "a type is being moved"));
             }
@@ -332,7 +350,7 @@ final class TransactionSender {
     private CompletionStage<Optional<TransactionOutcome>> lookUpIn(
             Collection<String> groups, HeaderFactory header, Duration timeout) {
         return StageResults.all(groups.stream()
-                        .map(log -> sendTo(log, Transact.Mode.CHECK, header, timeout))
+                        .map(log -> lookUpIn(log, header, timeout))
                         .toList())
                 .thenApply(all -> all.stream()
                         .filter(outcome -> outcome.kind() == TransactionOutcome.Kind.REPEATED)
@@ -341,16 +359,22 @@ final class TransactionSender {
 
     /** Commits a transaction that has only a key, in the first log. */
     CompletionStage<TransactionOutcome> sendKey(HeaderFactory header, Duration timeout) {
-        return logs(false, timeout)
-                .thenCompose(groups -> groups.isEmpty()
-                        ? completedFuture(TransactionOutcome.done(List.of()))
-                        : sendTo(groups.get(0), Transact.Mode.COMMIT, header, timeout));
+        CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
+        logs(false, timeout).whenComplete((groups, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (groups.isEmpty()) {
+                result.complete(TransactionOutcome.done(List.of()));
+            } else {
+                ask(groups.get(0), List.of(), new Request(0, List.of(), Transact.Mode.COMMIT, header, timeout), result);
+            }
+        });
+        return result;
     }
 
-    private CompletionStage<TransactionOutcome> sendTo(
-            String log, Transact.Mode mode, HeaderFactory header, Duration timeout) {
+    private CompletionStage<TransactionOutcome> lookUpIn(String log, HeaderFactory header, Duration timeout) {
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
-        ask(log, List.of(), new Request(0, List.of(), mode, header, timeout), result);
+        ask(log, List.of(), new Request(0, List.of(), Transact.Mode.CHECK, header, timeout), result);
         return result;
     }
 

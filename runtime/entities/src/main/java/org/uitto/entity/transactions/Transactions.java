@@ -77,9 +77,10 @@ public final class Transactions {
 
     /**
      * Returns a copy for one transaction, which takes effect once however often it is repeated within {@code uitto.idempotency.expire-after}. A repeat gets the first
-     * result, which must be serializable, and its function is not called. A transaction that fails without an effect stores no key.
+     * result, which must be serializable, and its function is not called. A refused transaction stores no key,
+     * but keeps the calls with that key that have ended before it from taking effect.
      *
-     * @param idempotencyKey 1 to 255 characters, which no other transaction of the cluster has
+     * @param idempotencyKey 1 to 255 characters, which no other transaction of the cluster has. Prefix a client's key with its user or tenant
      * @param requestFingerprint text that is equal only for repeats, such as the path and body of a request. Another causes {@link org.uitto.replicated.ReplicationException.IdempotencyKeyReused}
      */
     public Transactions withIdempotencyKey(String idempotencyKey, String requestFingerprint) {

@@ -12,6 +12,9 @@ import org.uitto.replicated.internal.part.Transact;
 
 /** The reads with which a transaction protects the result of a query. Only a leader serves them; protocol version 7. */
 public interface RangeCommand<Command> extends EntityCommand<Command> {
+    /** The doubt of a leader that cannot compute the rows of a change. Callers recognize this text. */
+    String LACKS_VIEW = "the leader's release lacks this version of the view";
+
     /** Precedes the query. Its reply is sent when all earlier changes are committed, so the query sees them. */
     record Watch<Command>(ActorRef<Mark> replyTo) implements RangeCommand<Command> {}
 
@@ -19,7 +22,7 @@ public interface RangeCommand<Command> extends EntityCommand<Command> {
     record Mark(long term, long sinceMillis, long position) implements KryoSerializable {}
 
     /**
-     * Checks that no later change can have affected the result. The reply is a {@link Changed} or {@code true}.
+     * Checks that no later change can have affected the result. The reply is a {@link Transact.Outdated} or {@code true}.
      *
      * @param view empty if the query has listed all entities
      * @param entityIds those in the result
@@ -54,14 +57,33 @@ public interface RangeCommand<Command> extends EntityCommand<Command> {
                     lastKey);
         }
 
+        List<byte[]> prefixes() {
+            return merged.isEmpty() ? List.of(prefix) : merged;
+        }
+
+        /** Returns the lowest position with one of the {@link #prefixes}, inclusive. */
+        byte[] lowest(byte[] own) {
+            byte[] bound = ViewKeys.concat(own, from);
+            return isDescending && hasLimit() ? ViewKeys.concat(lastKey, (byte) 0) : bound;
+        }
+
+        /** Returns the end of the positions with one of the {@link #prefixes}, exclusive. */
+        byte[] end(byte[] own) {
+            byte[] bound = ViewKeys.concat(own, until);
+            return !isDescending && hasLimit() ? ViewKeys.concat(lastKey, (byte) 0, (byte) 0) : bound;
+        }
+
         /** Merged prefixes have another order than their keys, so their limit is ignored. */
-        public boolean contains(byte[] key) {
-            ViewRange range = new ViewRange(prefix, from, until, isDescending, merged, new byte[0]);
-            return range.contains(key)
-                    && (lastKey.length == 0 || range.isMerged() || range.order().compare(key, lastKey) <= 0);
+        private boolean hasLimit() {
+            return lastKey.length > 0 && merged.isEmpty();
         }
     }
 
     /** The result may differ now. */
-    record Changed(String entityId) implements Transact.Outdated, KryoSerializable {}
+    record Changed(String entityId) implements Transact.Outdated, KryoSerializable {
+        @Override
+        public String doubt() {
+            return "";
+        }
+    }
 }

@@ -1,22 +1,26 @@
 package org.uitto.entity.internal.transaction;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.transaction.ChangedKeys.Change;
 import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.entity.internal.view.ViewKeys;
+import org.uitto.entity.internal.view.ViewKeys.Kind;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.part.Transact;
 
 /**
  * The entities of a part that its leader has recently changed, committed or not, with the keys of their new rows. It records them only while
@@ -26,11 +30,11 @@ public final class RecentChanges {
     /** The most changes and rows together. */
     private static final int CAPACITY = 100_000;
 
+    /** A conflict that may be none. It stays on the leader, which puts its text into the outcome. */
+    private record Doubt(String entityId, String doubt) implements Transact.Outdated {}
+
     /** It stops to record this long after the last query. */
     private static final long IDLE_MILLIS = 60_000;
-
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Change(String entityId, byte[][] rowKeys) {}
 
     private final EntityTypeKey<?> type;
     private final ViewFunctions views;
@@ -38,6 +42,11 @@ public final class RecentChanges {
     private final long sinceMillis;
     private final LongSupplier clock;
     private final Deque<Change> changes = new ArrayDeque<>(0);
+    private final ChangedKeys byRowKey = new ChangedKeys();
+
+    /** The position of each entity's latest change. */
+    private final Map<String, Long> positions = new HashMap<>();
+
     private long endPosition;
     private int size;
     private boolean isRecording;
@@ -75,17 +84,26 @@ public final class RecentChanges {
     private void add(String entityId, @Nullable EntityRecord record) {
         EntityRows rows =
                 record == null || views.views().isEmpty() ? EntityRows.NONE : record.viewRows(entityId, views);
-        changes.add(new Change(entityId, rows.keys()));
-        endPosition++;
+        byte[][] keys = rows.keys().clone();
+        Arrays.setAll(keys, i -> ViewKeys.withoutEntity(keys[i]));
+        Change change = new Change(++endPosition, entityId, keys);
+        changes.add(change);
+        byRowKey.add(change);
+        positions.put(entityId, endPosition);
         size += 1 + rows.keys().length;
         while (size > CAPACITY) {
-            size -= 1 + changes.remove().rowKeys().length;
+            Change oldest = changes.remove();
+            size -= 1 + oldest.keys().length;
+            byRowKey.remove(oldest);
+            positions.remove(oldest.entityId(), oldest.position());
         }
     }
 
     /** Stops to record, and makes all marks conflict. */
     private void forget() {
         changes.clear();
+        byRowKey.clear();
+        positions.clear();
         size = 0;
         endPosition++;
         isRecording = false;
@@ -93,11 +111,8 @@ public final class RecentChanges {
 
     public Decision<EntityEvent, EntityTable> handle(EntityTable table, RangeCommand<?> command) {
         if (command instanceof RangeCommand.Check<?> check) {
-            String changed = findConflict(check);
-            return Decision.of(
-                    table,
-                    List.of(new Step.Reply(
-                            check.replyTo(), changed == null ? true : new RangeCommand.Changed(changed))));
+            Transact.Outdated conflict = findConflict(check);
+            return Decision.of(table, List.of(new Step.Reply(check.replyTo(), conflict == null ? true : conflict)));
         }
         isRecording = true;
         lastWatchMillis = clock.getAsLong();
@@ -108,37 +123,41 @@ public final class RecentChanges {
                         new RangeCommand.Mark(term, sinceMillis, endPosition))));
     }
 
-    /** Returns the entity that conflicts; empty if it is unknown, and null if there is none. */
-    private @Nullable String findConflict(RangeCommand.Check<?> check) {
+    /** Returns null if there is none. Takes logarithmic time for each prefix, however many changes have followed the query. */
+    private Transact.@Nullable Outdated findConflict(RangeCommand.Check<?> check) {
         RangeCommand.Mark mark = check.mark();
-        RangeCommand.Selection selection = check.view().orElse(null);
         long count = endPosition - mark.position();
-        if (mark.term() != term
-                || mark.sinceMillis() != sinceMillis
-                || count < 0
-                || count > changes.size()
-                || (selection != null
-                        && views.views().stream()
-                                .noneMatch(view -> ViewKeys.of(view).id() == selection.viewId()))) {
-            return "";
+        if (mark.term() != term || mark.sinceMillis() != sinceMillis || count < 0) {
+            return new Doubt("", "the leader has changed since its query");
+        } else if (count > changes.size()) {
+            return new Doubt("", "an erasure, too many changes or too much time have followed its query");
+        } else if (count == 0) {
+            return null;
         }
-        Set<String> found = count == 0 ? Set.of() : new HashSet<>(check.entityIds());
-        for (Iterator<Change> latest = changes.descendingIterator(); count > 0; count--) {
-            Change change = latest.next();
-            if (selection == null || found.contains(change.entityId()) || hasRowIn(change, selection)) {
-                return change.entityId();
+        RangeCommand.Selection selection = check.view().orElse(null);
+        if (selection == null) {
+            return new RangeCommand.Changed(changes.getLast().entityId());
+        } else if (views.views().stream().noneMatch(view -> ViewKeys.of(view).id() == selection.viewId())) {
+            return new Doubt("", RangeCommand.LACKS_VIEW);
+        }
+        for (String entityId : check.entityIds()) {
+            if (positions.getOrDefault(entityId, 0L) > mark.position()) {
+                return new RangeCommand.Changed(entityId);
             }
         }
-        return null;
+        Change entered = findRowIn(selection, mark.position());
+        return entered == null ? null : new RangeCommand.Changed(entered.entityId());
     }
 
-    private static boolean hasRowIn(Change change, RangeCommand.Selection selection) {
+    /** Returns a change after {@code position} that has a row in the selection, or whose rows are unknown. */
+    private @Nullable Change findRowIn(RangeCommand.Selection selection, long position) {
         ViewKeys view = new ViewKeys(selection.viewId());
-        for (byte[] row : change.rowKeys()) {
-            if (view.contains(row) && (ViewKeys.isFailure(row) || selection.contains(ViewKeys.keyBytesOfRow(row)))) {
-                return true;
-            }
+        Change found = byRowKey.findAfter(position, view.key(Kind.FAILURE), view.key(Kind.END));
+        for (Iterator<byte[]> prefixes = selection.prefixes().iterator(); found == null && prefixes.hasNext(); ) {
+            byte[] prefix = prefixes.next();
+            found = byRowKey.findAfter(
+                    position, view.key(Kind.ROW, selection.lowest(prefix)), view.key(Kind.ROW, selection.end(prefix)));
         }
-        return false;
+        return found;
     }
 }

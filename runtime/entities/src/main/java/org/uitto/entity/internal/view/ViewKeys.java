@@ -106,9 +106,9 @@ public record ViewKeys(int id) {
         return Key.ofBytes(keyBytesOf(position));
     }
 
-    /** Returns the application's key in the key of a row. */
-    public static byte[] keyBytesOfRow(byte[] rowKey) {
-        return Arrays.copyOfRange(rowKey, PREFIX_BYTES, PREFIX_BYTES + keyLengthOf(rowKey));
+    /** Returns the key of a row up to the 0 that precedes its entity id. */
+    public static byte[] withoutEntity(byte[] rowKey) {
+        return Arrays.copyOf(rowKey, PREFIX_BYTES + keyLengthOf(rowKey) + 1);
     }
 
     static byte[] keyBytesOf(byte[] position) {

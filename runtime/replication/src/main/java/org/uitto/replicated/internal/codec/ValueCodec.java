@@ -257,7 +257,7 @@ public final class ValueCodec {
                 return;
             } else if (value instanceof Compound compound) {
                 int inner = CompoundFrame.begin(output);
-                append(compound.header(), output, limit);
+                append(compound.sentHeader(), output, limit);
                 for (Object each : compound.values()) {
                     append(each, output, limit);
                 }

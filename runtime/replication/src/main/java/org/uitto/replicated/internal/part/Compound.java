@@ -12,5 +12,10 @@ public interface Compound {
 
     Header header();
 
+    /** Returns all that is not in the values, as it is sent. */
+    default Header sentHeader() {
+        return header();
+    }
+
     List<?> values();
 }

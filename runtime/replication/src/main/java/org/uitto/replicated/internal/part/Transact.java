@@ -18,6 +18,12 @@ public final class Transact implements Compound {
 
     public static final int NO_STEP = -1;
 
+    /** The {@link #mark} of a request that is not fenced, as before protocol version 8. */
+    public static final long NO_MARK = 0;
+
+    /** A {@link #mark} that no leader admits, for a request that must be fenced although its sender has none. */
+    public static final long OUTDATED_MARK = -1;
+
     /** The purpose of a request. */
     public enum Mode {
         /** Runs one read, and returns its reply and the hash of that. */
@@ -56,10 +62,21 @@ public final class Transact implements Compound {
         }
     }
 
+    /** The header of a request that has a {@link #mark}; protocol version 8. */
+    public record MarkedHeader(Header header, long mark) implements Compound.Header {
+        @Override
+        public Transact with(List<Object> values) {
+            return new Transact(header, header.with(values).steps, mark);
+        }
+    }
+
     /** Marks the reply of a read that has found a conflict by itself. */
     public interface Outdated {
         /** Returns the entity that has changed; empty if that is unknown. */
         String entityId();
+
+        /** Returns why the leader cannot tell whether the read still holds, as a clause; empty if it can. */
+        String doubt();
     }
 
     /** The only command of the entities in {@link #KEYS_PART}. The leader creates it, and its reply is what the key stores. */
@@ -70,9 +87,15 @@ public final class Transact implements Compound {
 
     private final Header header;
     private final List<InPart> steps;
+    private final long mark;
     private volatile @Nullable List<String> participants;
 
     public Transact(Header header, List<InPart> steps) {
+        this(header, steps, NO_MARK);
+    }
+
+    public Transact(Header header, List<InPart> steps, long mark) {
+        this.mark = mark;
         this.header = header;
         this.steps = steps;
     }
@@ -80,6 +103,16 @@ public final class Transact implements Compound {
     @Override
     public Header header() {
         return header;
+    }
+
+    @Override
+    public Compound.Header sentHeader() {
+        return mark == NO_MARK ? header : new MarkedHeader(header, mark);
+    }
+
+    /** Returns the latest {@link TransactionOutcome#mark} that the sender of a commit with a key had from this log. */
+    public long mark() {
+        return mark;
     }
 
     /** Returns the steps. */

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.part;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.uitto.kryo.KryoSerializable;
 
@@ -16,7 +17,7 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
     public enum Kind {
         /** The request has succeeded. It has one reply for each write, or else that of the read with its hash. */
         DONE,
-        /** The reply of a read has changed. */
+        /** The reply of a read has changed, or the request {@linkplain #isFencedOut is fenced out}. It may have a doubt. */
         CONFLICT,
         /** A write has not agreed. It has the reply of that write. */
         REFUSED,
@@ -40,7 +41,7 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
      *
      * @param step the read that conflicts, or the write that refuses, each counted from the first of its kind
      * @param entityId that of a {@link Transact.Outdated}, or the text of a procedure's outcome; otherwise empty
-     * @param bytes the hash of a read, or a stored result
+     * @param bytes the hash of a read, a stored result, or a {@link #mark}
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Header(Kind kind, int step, String entityId, byte[] bytes) implements Compound.Header {
@@ -60,6 +61,49 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
 
     public static TransactionOutcome conflict(int read, String entityId) {
         return new Header(Kind.CONFLICT, read, entityId, NO_BYTES).with(List.of());
+    }
+
+    public static TransactionOutcome conflict(int read, Transact.Outdated cause) {
+        return new Header(Kind.CONFLICT, read, cause.entityId(), NO_BYTES)
+                .with(cause.doubt().isEmpty() ? List.of() : List.of(cause.doubt()));
+    }
+
+    /** Returns the {@link Transact.Outdated#doubt} of a conflict. */
+    public String doubt() {
+        return values.isEmpty() ? "" : (String) values.get(0);
+    }
+
+    public static TransactionOutcome fencedOut() {
+        return conflict(Transact.NO_STEP, "");
+    }
+
+    /** Returns whether the request was not handled, because its mark is too old. Its caller may send it again. */
+    public boolean isFencedOut() {
+        return header.kind == Kind.CONFLICT && header.step == Transact.NO_STEP;
+    }
+
+    /** Returns whether a write may follow this outcome of a request with a key, so that the caller needs a mark. */
+    public boolean mayHaveMark(Transact.Mode mode) {
+        return header.kind == Kind.CONFLICT || (header.kind == Kind.DONE && mode == Transact.Mode.CHECK);
+    }
+
+    /** Returns a copy of an outcome that {@link #mayHaveMark}, with the leader's latest mark. */
+    public TransactionOutcome withMark(long mark) {
+        return mark == Transact.NO_MARK
+                ? this
+                : new Header(
+                                header.kind,
+                                header.step,
+                                header.entityId,
+                                ByteBuffer.allocate(Long.BYTES).putLong(mark).array())
+                        .with(values);
+    }
+
+    /** Returns the mark that was passed to {@link #withMark}, or {@link Transact#NO_MARK}. */
+    public long mark() {
+        return header.bytes.length == 0
+                ? Transact.NO_MARK
+                : ByteBuffer.wrap(header.bytes).getLong();
     }
 
     public static TransactionOutcome refused(int write, Object reply) {

@@ -105,6 +105,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int OUTCOME_KIND = 813;
     private static final int NO_REPLY = 814;
     private static final int KEY_ECHO = 820;
+    private static final int MARKED_TRANSACT = 829;
     private static final int RETIRE_PART = 841;
     private static final int PART_RETIRED = 842;
     private static final int REPEAT_PURGE = 843;
@@ -344,6 +345,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         messages.registrations().register(LogCommand.PartNames.class, PART_NAMES);
         messages.registrations().register(LogCommand.PartAdded.class, PART_ADDED);
         messages.registrations().register(Transact.Header.class, TRANSACT);
+        messages.registrations().register(Transact.MarkedHeader.class, MARKED_TRANSACT);
         messages.registrations().register(Transact.Mode.class, TRANSACT_MODE);
         messages.registrations().register(TransactionOutcome.Header.class, TRANSACTION_OUTCOME);
         messages.registrations().register(TransactionOutcome.Kind.class, OUTCOME_KIND);

@@ -86,7 +86,11 @@ final class ProcedureHandler implements CallHandler<SharedState> {
     Decision<Object, SharedState> handle(SharedState state, ExpandedCall expanded, Handling trace) {
         Transact request = expanded.expansion.request();
         if (request == null) {
-            return answer(state, expanded.call, replyWithoutRequest(expanded));
+            TransactionOutcome reply = replyWithoutRequest(expanded);
+            if (reply.kind() == TransactionOutcome.Kind.THROWN) {
+                onRefused(expanded.call);
+            }
+            return answer(state, expanded.call, reply);
         }
         Decision<Object, SharedState> decision = transactions.handle(state, request, trace);
         List<Step> steps = new ArrayList<>(decision.steps());
@@ -96,6 +100,14 @@ final class ProcedureHandler implements CallHandler<SharedState> {
                         request.replyTo().unsafeUpcast(),
                         expanded.expansion.reply().apply(outcomeOf(decision))));
         return decision.withSteps(steps);
+    }
+
+    /** Keeps the earlier calls with the same key from committing. A call with writes does that as a transaction. */
+    private void onRefused(ProcedureCall call) {
+        Transact lookup = call.lookup();
+        if (lookup != null) {
+            transactions.raiseFence(lookup);
+        }
     }
 
     private static TransactionOutcome outcomeOf(Decision<?, ?> ofTransaction) {
@@ -180,6 +192,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
                 return expand();
             } catch (ProcedureCall.Interruption e) {
                 if (failure != null) {
+                    onRefused(call);
                     throw failure;
                 }
                 return Objects.requireNonNull(interruption);
@@ -196,15 +209,15 @@ final class ProcedureHandler implements CallHandler<SharedState> {
                     new ExpandedCall(call, expansion), request == null ? List.of() : request.participants());
         }
 
-        /** Returns the outcome that the call's key has stored; null if there is none. */
+        /** Returns the outcome that the call's key has stored, or that it is fenced out; null if it can run. */
         private ProcedureCall.@Nullable Expansion repeat() {
             Transact lookup = call.lookup();
             if (lookup == null) {
                 return null;
             }
             awaitTurn(lookup.participants(), lookup, true);
-            TransactionOutcome stored = outcomeOf(transactions.handle(state, lookup, Handling.NONE));
-            return stored.kind() == TransactionOutcome.Kind.DONE ? null : ProcedureCall.Expansion.of(stored);
+            TransactionOutcome stored = transactions.lookUp(state, lookup);
+            return stored == null ? null : ProcedureCall.Expansion.of(stored);
         }
 
         private ProcedureCall.Expansion runProcedure() {

@@ -60,7 +60,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         this.reports = new PartReports(runners, host);
         this.signals = new PartSignals(context, runners);
         this.store = new SharedStore(runners, host, Objects.requireNonNull(context.storage()));
-        this.transactions = new TransactionHandler(new PartsOfSteps(), runners, context.system());
+        this.transactions = new TransactionHandler(new PartsOfSteps(), runners, context);
         this.procedures = new ProcedureHandler(this, transactions, runners, store, log.addressing, context, host);
     }
 
@@ -354,6 +354,9 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         } else if (notice instanceof ReplicaNotice.Stopped) {
             runners.stop();
         } else {
+            if (notice instanceof ReplicaNotice.Elected) {
+                transactions.onElected();
+            }
             signals.onNotice(state, notice);
         }
     }

@@ -10,15 +10,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.idempotency.KeyFences;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.RowsChanged;
+import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.Transact;
@@ -50,7 +52,7 @@ final class TransactionHandler {
 
     private final Parts parts;
     private final PartRunners runners;
-    private final ActorSystem<?> system;
+    private final StateMachineContext context;
     private final ActorRef<Object> ignored;
 
     /** The reference that {@link #ignored} is deserialized as without remoting. */
@@ -58,12 +60,20 @@ final class TransactionHandler {
 
     private @Nullable ValueCodec codec;
 
-    TransactionHandler(Parts parts, PartRunners runners, ActorSystem<?> system) {
+    /** Those of this term; null before its first request with a key. */
+    private @Nullable KeyFences fences;
+
+    TransactionHandler(Parts parts, PartRunners runners, StateMachineContext context) {
         this.parts = parts;
         this.runners = runners;
-        this.system = system;
-        this.ignored = system.ignoreRef();
-        this.deadLetters = system.deadLetters();
+        this.context = context;
+        this.ignored = context.system().ignoreRef();
+        this.deadLetters = context.system().deadLetters();
+    }
+
+    /** Another leader may have seen requests since this one's last term. */
+    void onElected() {
+        fences = null;
     }
 
     /** Returns the first command that must precede one of the steps. A part expects one call for each entity and attempt. */
@@ -90,17 +100,18 @@ final class TransactionHandler {
             Object reply = read(state, request.values().get(0), trace);
             return answer(state, request, TransactionOutcome.read(reply, hashOf(reply)));
         }
-        if (request.hasKey()
-                && state.catalog.find(Transact.KEYS_PART) != null
-                && replyOf(useKey(state, request, TransactionKeys.Unused.INSTANCE))
-                        instanceof TransactionOutcome stored) {
-            return answer(state, request, stored);
+        if (request.hasKey()) {
+            TransactionOutcome known = lookUp(state, request);
+            if (known != null) {
+                return answer(state, request, known);
+            }
+            raiseFence(request);
         }
         for (int i = 0; i < header.hashes().size(); i++) {
             Object reply = read(state, request.values().get(i), trace);
             byte[] expected = header.hashes().get(i);
             if (reply instanceof Transact.Outdated outdated) {
-                return answer(state, request, TransactionOutcome.conflict(i, outdated.entityId()));
+                return answer(state, request, TransactionOutcome.conflict(i, outdated));
             } else if (expected.length > 0 && !Arrays.equals(expected, hashOf(reply))) {
                 return answer(state, request, TransactionOutcome.conflict(i, ""));
             }
@@ -110,9 +121,39 @@ final class TransactionHandler {
                 : new Commit(state, request, trace).run();
     }
 
-    private static Decision<Object, SharedState> answer(
-            SharedState state, Transact request, TransactionOutcome outcome) {
-        return Decision.of(state, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), outcome)));
+    /** Returns the outcome that the key of a request has stored, or that it is fenced out; null if it can be handled. */
+    @Nullable
+    TransactionOutcome lookUp(SharedState state, Transact request) {
+        if (state.catalog.find(Transact.KEYS_PART) != null
+                && replyOf(useKey(state, request, TransactionKeys.Unused.INSTANCE))
+                        instanceof TransactionOutcome stored) {
+            return stored;
+        }
+        return request.mark() == Transact.NO_MARK
+                        || fences().admits(request.header().key(), request.mark())
+                ? null
+                : TransactionOutcome.fencedOut().withMark(mark());
+    }
+
+    /** However this request ends, no commit with its key that was sent before passes after it. */
+    void raiseFence(Transact request) {
+        fences().raise(request.header().key());
+    }
+
+    private KeyFences fences() {
+        fences = fences == null ? new KeyFences(context) : fences;
+        return fences;
+    }
+
+    /** A caller sends a mark only after it has received one, so an earlier protocol version gives none. */
+    private long mark() {
+        return context.protocolVersion().getAsInt() >= ProtocolVersion.EIGHTH ? fences().mark() : Transact.NO_MARK;
+    }
+
+    private Decision<Object, SharedState> answer(SharedState state, Transact request, TransactionOutcome outcome) {
+        TransactionOutcome reply =
+                request.hasKey() && outcome.mayHaveMark(request.header().mode()) ? outcome.withMark(mark()) : outcome;
+        return Decision.of(state, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), reply)));
     }
 
     private Decision<Object, Object> useKey(SharedState state, Transact request, Object reply) {
@@ -138,8 +179,12 @@ final class TransactionHandler {
         runners.touch(step.part());
         Runnable endOfSpan = trace.step(step.part(), step.message(), true);
         try {
-            Decision<Object, Object> own =
-                    runner.machine.read(Objects.requireNonNull(state.stateOf(runner.row)), step.value());
+            Decision<Object, Object> own;
+            try {
+                own = runner.machine.read(Objects.requireNonNull(state.stateOf(runner.row)), step.value());
+            } catch (Exception e) {
+                throw StepFailures.naming("a read", step, e);
+            }
             Object reply = replyOf(own);
             if (!own.events().isEmpty()) {
                 throw rejection(step, "persists events, but is a read. Use write");
@@ -156,7 +201,7 @@ final class TransactionHandler {
     }
 
     private byte[] hashOf(Object reply) {
-        codec = codec == null ? new ValueCodec(system) : codec;
+        codec = codec == null ? new ValueCodec(context.system()) : codec;
         try {
             return Arrays.copyOf(
                     MessageDigest.getInstance("SHA-256").digest(codec.writeForComparison(reply)), HASH_BYTES);
@@ -176,7 +221,8 @@ final class TransactionHandler {
         return new RejectionException(new Rejection(
                 code,
                 "The transaction had no effect, because its "
-                        + step.message().getClass().getName() + " for " + step.key() + " " + problem.strip()));
+                        + step.message().getClass().getName() + " for " + StepFailures.targetOf(step) + " "
+                        + problem.strip()));
     }
 
     /** The writes of one request. */
@@ -256,7 +302,12 @@ final class TransactionHandler {
                         "follows another write to that entity, which has side effects or an actor, and must commit each command before the next. Combine the two commands.");
             }
             PartRunner runner = parts.runnerFor(state, step);
-            Decision<Object, Object> own = decide(runner, step);
+            Decision<Object, Object> own;
+            try {
+                own = decide(runner, step);
+            } catch (Exception e) {
+                throw StepFailures.naming("write " + replies.size() + " (counted from 0)", step, e);
+            }
             Step.Reply replyStep = replyStepOf(own);
             // A told command may name an actor. Its reply counts too, and is sent after the commit.
             Step.Reply verdict = replyStep != null || own.steps().isEmpty()

@@ -1,0 +1,150 @@
+package org.uitto.testkit.entity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.Raft;
+import org.uitto.entity.Key;
+import org.uitto.entity.records.Records;
+import org.uitto.entity.transactions.Clinic;
+import org.uitto.entity.transactions.Clinic.Owner;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.entity.transactions.Transaction;
+import org.uitto.entity.transactions.Transactions;
+import org.uitto.log.GroupId;
+import org.uitto.log.NodeId;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.testkit.SimulatedNetwork;
+import org.uitto.testkit.internal.cluster.EntityTypesCluster;
+
+/**
+ * The network holds the write of a call until its repeat in another process was refused, and the reason for that has
+ * gone. The write must have no effect, and a later call must succeed.
+ */
+@Tag("thorough")
+class DelayedFirstCallTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final GroupId LOG = new GroupId("shared-main");
+    private static final Owner WANTED = new Owner("taken@");
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTransaction(boolean hasFailover) {
+        check(
+                hasFailover,
+                ReplicationException.DuplicateKey.class,
+                (run, caller) -> caller.transactions
+                        .withTimeout(TIMEOUT)
+                        .withIdempotencyKey("key", "register")
+                        .submit(tx -> {
+                            caller.beforeWrite.run();
+                            tx.create(Owner.KEY, "other", new Owner("other@"));
+                            return tx.create(Owner.KEY, "new", WANTED);
+                        }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUpdateOfARecord(boolean hasFailover) {
+        check(
+                hasFailover,
+                ReplicationException.DuplicateKey.class,
+                (run, caller) -> run.records(Owner.KEY)
+                        .withTimeout(TIMEOUT)
+                        .withIdempotencyKey("key", "rename")
+                        .update("old", owner -> {
+                            caller.beforeWrite.run();
+                            return WANTED;
+                        }));
+    }
+
+    /** Throws if the address is taken, and so is refused without a write. */
+    record Register() implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            if (tx.get(Owner.KEY, "holder").isPresent()) {
+                throw new IllegalArgumentException("The address is taken");
+            }
+            tx.create(Owner.KEY, "new", WANTED);
+            return true;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProcedureThatThrows(boolean hasFailover) {
+        check(hasFailover, IllegalArgumentException.class, (run, caller) -> {
+            caller.beforeWrite.run();
+            return caller.transactions
+                    .withTimeout(TIMEOUT)
+                    .withIdempotencyKey("key", "register")
+                    .call(new Register());
+        });
+    }
+
+    private record Caller(Transactions transactions, Runnable beforeWrite) {}
+
+    private static void check(
+            boolean hasFailover,
+            Class<? extends Throwable> refusal,
+            BiFunction<EntityRun, Caller, CompletionStage<?>> call) {
+        EntityTestKit.in(system -> Clinic.entities())
+                .config(ConfigFactory.parseString("uitto.entities.shared-log = main"))
+                .seeds(1, 1)
+                .check(run -> {
+                    Records<Owner> owners = run.records(Owner.KEY);
+                    run.transact(tx -> tx.create(Owner.KEY, "old", new Owner("old@")));
+                    run.await(owners.create("holder", WANTED));
+                    NodeId leader = run.cluster().leaderOf(LOG).orElseThrow();
+                    Raft raft = run.cluster().processOf(leader).orElseThrow().raft();
+                    Caller other = new Caller(Transactions.simulated(raft, (result, limit) -> {}), () -> {});
+                    SimulatedNetwork network = run.cluster().world().network();
+                    Caller delayed = new Caller(run.transactions(), () -> network.isolate(EntityTypesCluster.CLIENT));
+
+                    assertFails(ReplicationException.UnknownOutcome.class, run, call.apply(run, delayed));
+                    // The repeat needs no lookup then, which would be a fence itself.
+                    run.await(on(
+                            run,
+                            leader,
+                            other,
+                            (same, caller) -> caller.transactions
+                                    .withIdempotencyKey("other", "other")
+                                    .submit(tx -> tx.create(Owner.KEY, "third", new Owner("third@")))));
+                    assertFails(refusal, run, on(run, leader, other, call));
+                    run.await(on(run, leader, other, (same, caller) -> owners.delete("holder")));
+                    if (hasFailover) {
+                        run.cluster().restart(leader);
+                    }
+                    network.healAll();
+                    run.runFor(Duration.ofSeconds(15));
+
+                    assertEquals(Optional.empty(), run.lookup(Owner.EMAIL, Key.of("taken@")));
+                    run.await(call.apply(run, new Caller(run.transactions(), () -> {})));
+                    assertEquals(Optional.of(WANTED), run.await(owners.find(Owner.EMAIL, Key.of("taken@"))));
+                });
+    }
+
+    private static CompletionStage<?> on(
+            EntityRun run, NodeId node, Caller caller, BiFunction<EntityRun, Caller, CompletionStage<?>> call) {
+        CompletableFuture<CompletionStage<?>> started = new CompletableFuture<>();
+        run.cluster().world().node(node).execute(() -> started.complete(call.apply(run, caller)));
+        return run.await(started);
+    }
+
+    private static void assertFails(Class<? extends Throwable> type, EntityRun run, CompletionStage<?> call) {
+        assertInstanceOf(
+                type,
+                assertThrows(CompletionException.class, () -> run.await(call)).getCause());
+    }
+}

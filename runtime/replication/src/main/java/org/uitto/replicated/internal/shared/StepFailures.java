@@ -37,8 +37,8 @@ final class StepFailures {
             return (RuntimeException) failure; // The request is repeated.
         } else if (failure instanceof RejectionException rejected) {
             return new RejectionException(new Rejection(rejected.rejection().code(), failure.getMessage() + place));
-        } else if (failure instanceof TemporaryRejectionException) {
-            return new TemporaryRejectionException(failure.getMessage() + place);
+        } else if (failure instanceof TemporaryRejectionException temporary) {
+            return new TemporaryRejectionException(temporary.rejection().code(), failure.getMessage() + place);
         } else if (failure instanceof ReplicationException.OutboxFull) {
             return new ReplicationException.OutboxFull(failure.getMessage() + place);
         }

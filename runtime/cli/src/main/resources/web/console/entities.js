@@ -17,8 +17,8 @@ function goToId(name) {
 }
 
 function placeOf(name, groups) {
-  const log = groups.find(group => group.types.some(type => type.name === name));
-  return element('span.place', log?.name ?? plural(groups.filter(group => group.type === name).length, 'group'));
+  const log = groups.find(group => group.types.some(type => type.name === name && !type.is_former));
+  return element('span.place', log?.name ?? plural(groups.filter(group => group.type === name && !group.is_former).length, 'group'));
 }
 
 export function typesPage() {

@@ -1,5 +1,4 @@
 // The first page: whether all is well, and otherwise what to do.
-import {url} from './api.js';
 import {command} from './commands.js';
 import {badge, card, duration, element, entityLink, link, muted, number, plural, table, typeLink} from './elements.js';
 import {isReady} from './views.js';
@@ -39,15 +38,19 @@ const unhealthyFirst = (a, b) => b.problems.length - a.problems.length
 
 function groupTable(groups) {
   return table(['Group', 'Status', 'Leader', 'Voters', '#Entries per second', '#Lag in entries'], groups.flatMap(group => [[
-    group.type ? link(url('/ids', {type: group.type}), group.name) : group.name,
-    group.problems.length ? badge(group.leader ? 'warning' : 'problem', group.problems.join(', ')) : badge('good', 'Available'),
+    group.type ? [typeLink(group.type), ' ', muted(group.name)] : group.name,
+    group.problems.length ? badge(group.leader ? 'warning' : 'problem', group.problems.join(', ')) : health(group),
     group.leader ?? '–', group.voters?.join(', '), number(group.writes), number(group.lag)],
   ...group.types.map(type => typeRow(type, group))]));
 }
 
+/** A former group has only the events from before a move of its type. */
+const health = ({is_former: isFormer}) => isFormer ? badge('note', 'Moved away') : badge('good', 'Available');
+
 /** Shows a type below its shared log, whose leader and figures it has. */
-function typeRow({name, is_served: isServed, notes}, log) {
-  const status = notes ? badge(isServed ? 'warning' : 'problem', notes) : log.leader ? badge('good', 'Available') : badge('problem', 'no leader');
+function typeRow(type, log) {
+  const {name, is_served: isServed, notes} = type;
+  const status = notes ? badge(isServed ? 'warning' : 'problem', notes) : log.leader ? health(type) : badge('problem', 'no leader');
   return [element('span.part', typeLink(name)), status, '', '', '', ''];
 }
 

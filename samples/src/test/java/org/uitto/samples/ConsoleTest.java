@@ -208,7 +208,7 @@ class ConsoleTest {
 
     private void keepsStoredTextAsText() throws IOException {
         open("/query?type=Cart&view=items-by-customer&descending=on", MARKUP);
-        click(".key a:last-child", "Key part 3", MARKUP);
+        click(".key a:last-child", "Part 3 of the key is", MARKUP);
         assertEquals(1, texts("tbody tr").size());
         assertTrue(runShownCommand().contains(MARKUP));
         click("td a", "totalCents: " + LARGE, "item: \"" + MARKUP);

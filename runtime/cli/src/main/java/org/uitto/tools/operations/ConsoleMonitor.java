@@ -9,13 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.DurableMessages;
 import org.uitto.Raft;
 import org.uitto.backup.BackupStatus;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.StageResults;
+import org.uitto.entity.EntitySplitting;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
@@ -46,6 +50,7 @@ final class ConsoleMonitor {
     private final Raft raft;
     private final Duration timeout;
     private final ClusterStatusQuery query;
+    private final Map<String, List<String>> formerGroupsByType = new ConcurrentHashMap<>();
     private volatile List<String> clusterNames = List.of();
     private @Nullable CompletableFuture<Sample> sampling;
     private volatile @Nullable Sample latest;
@@ -116,13 +121,35 @@ final class ConsoleMonitor {
         Sample before = latest;
         TimestampedClusterView earlier =
                 before != null && since(before.nanos()).compareTo(MAX_AGE) < 0 ? before.cluster() : now;
-        JsonLine json = new ConsoleOverview(view)
+        JsonLine json = new ConsoleOverview(view, formerGroups(view))
                 .toJson(findings, GroupRates.of(now, earlier), backups)
                 .put("names", clusterNames(view))
                 .put("connections", raft.operations().connections().text());
         Sample sample = new Sample(now, json, nanos);
         latest = sample;
         return sample;
+    }
+
+    /** Reads the layouts of the types that have several groups. Keeps the last one of a type that does not reply. */
+    private Set<String> formerGroups(ClusterView view) {
+        EntitySplitting splitting = EntitySplitting.of(raft.environment().system());
+        Set<String> types = view.groupsAndParts().stream()
+                .filter(group -> !SliceOwners.firstGroupOf(group).equals(group))
+                .flatMap(group -> SliceOwners.typeOf(group.value()).stream())
+                .collect(Collectors.toSet());
+        formerGroupsByType.keySet().retainAll(types);
+        formerGroupsByType.putAll(StageResults.successful(
+                        types,
+                        type -> CompletableFuture.completedFuture(type)
+                                .thenApply(name -> EntityTypeKey.create(Object.class, name))
+                                .thenCompose(key -> splitting
+                                        .layout(key, timeout)
+                                        .thenApply(layout -> layout.vacated().stream()
+                                                .map(range -> range.groupOf(key))
+                                                .toList())))
+                .toCompletableFuture()
+                .join());
+        return formerGroupsByType.values().stream().flatMap(List::stream).collect(Collectors.toSet());
     }
 
     /** Asks the nodes, because the console's own settings may name any cluster. Keeps the last names while no node reports one. */

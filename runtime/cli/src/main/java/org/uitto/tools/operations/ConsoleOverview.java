@@ -24,8 +24,12 @@ import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ClusterView.Replica;
 import org.uitto.tools.operations.Finding.Kind;
 
-/** Summarizes a cluster's status for the console. */
-record ConsoleOverview(ClusterView view) {
+/**
+ * Summarizes a cluster's status for the console.
+ *
+ * @param formerGroups the groups and parts of logs from which a move has taken all entities
+ */
+record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
     private static final int MAX_DETAILS = 100;
 
     JsonLine toJson(List<Finding> findings, List<GroupRates> groups, Optional<BackupStatus> backups) {
@@ -166,11 +170,16 @@ record ConsoleOverview(ClusterView view) {
         return new JsonLine()
                 .put("name", rates.group())
                 .put("type", SliceOwners.typeOf(rates.group().value()))
+                .put("is_former", formerGroups.contains(rates.group().value()))
                 .put(
                         "types",
                         types.in(rates.group()).stream()
                                 .map(type -> new JsonLine()
                                         .put("name", type.name())
+                                        .put(
+                                                "is_former",
+                                                formerGroups.contains(
+                                                        type.group().value()))
                                         .put("is_served", type.isServed())
                                         .put("notes", type.notes()))
                                 .toList())

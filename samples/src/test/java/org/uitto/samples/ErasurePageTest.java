@@ -145,6 +145,14 @@ class ErasurePageTest {
                 "Jorg",
                 "--yes",
                 "--json");
+        assertRuns(
+                node,
+                0,
+                "is complete on all members. If the entity has ever existed",
+                "erase",
+                "Customer",
+                "Jorg",
+                "--yes");
         assertRuns(node, 0, "Found the entity's state.", "erase", "Customer", "j\u00f6rg", "--yes");
         assertRuns(
                 node,

@@ -138,7 +138,11 @@ public final class EraseCommand extends ClusterCommand {
             printError(reason);
         } else if (status.isComplete()) {
             printJson("done", status, pending);
-            printText(entity + " is erased from the disks of all members. Backups may still contain it.");
+            printText(
+                    found.filter(Found::isData).isPresent()
+                            ? entity + " is erased from the disks of all members. Backups may still contain it."
+                            : "The erasure of " + entity
+                                    + " is complete on all members. If the entity has ever existed, backups may still contain it.");
             expiry.ifPresent(
                     time -> printText("The last one in " + backups.orElseThrow().location() + " that does expires by "
                             + time + ". Backups must keep succeeding until then."));
@@ -153,7 +157,10 @@ public final class EraseCommand extends ClusterCommand {
             return ExitCode.OK;
         } else if (status.isErased()) {
             printJson("under-way", status, "");
-            printText(entity + " is erased, but may still be on the disks of these members:");
+            printText(
+                    found.filter(Found::isData).isPresent()
+                            ? entity + " is erased, but may still be on the disks of these members:"
+                            : "The erasure of " + entity + " is committed, but not complete on these members:");
             status.outstanding().forEach(member -> printText("  " + member.node() + ": " + member.reason()));
             printText("These members remove the data on their own. To check again, run this command without --yes.");
         } else {

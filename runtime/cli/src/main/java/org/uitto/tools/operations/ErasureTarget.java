@@ -34,6 +34,11 @@ record ErasureTarget(ActorSystem<?> system, EntityTypeKey<?> key, String id, Dur
             this.text = text;
         }
 
+        /** Returns whether it proves that the entity has existed. */
+        boolean isData() {
+            return this == STATE || this == EVENTS;
+        }
+
         boolean isNothing() {
             return this == NO_STATE || this == NOTHING;
         }

@@ -75,6 +75,9 @@ public final class EntryMetadata {
     /** In a snapshot of a shared log, from protocol version 7: the ranges in which its parts have no events. */
     public static final int EVENTLESS_RANGES = 35;
 
+    /** In a snapshot: the entries at which moves have filled the group, or have filled or vacated its parts. */
+    public static final int MOVE_BOUNDARIES = 39;
+
     /** The empty metadata. */
     public static final EntryMetadata NONE = new EntryMetadata(new TreeMap<>());
 

@@ -73,6 +73,11 @@ final class GroupPositions {
         return numbers.size() - splits.size();
     }
 
+    /** Returns the number of groups that no move has created. A move adds a position, but ends the growth of another. */
+    int countWithoutMoves() {
+        return size() - (int) splits.stream().filter(Split::isMove).count();
+    }
+
     int numberAt(int place) {
         return numbers.get(place);
     }

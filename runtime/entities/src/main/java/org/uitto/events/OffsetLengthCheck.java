@@ -17,6 +17,7 @@ import org.uitto.entity.EntityTypeKey;
 public final class OffsetLengthCheck {
     /** The groups whose positions must fit for a query to start. */
     public enum Required {
+        /** All but those that moves have created, which only cause the warning. */
         ALL_GROUPS,
         /** The groups that no split has created. */
         INITIAL_GROUPS,
@@ -42,7 +43,7 @@ public final class OffsetLengthCheck {
     public Source<Integer, NotUsed> admit(EntityTypeKey<?> type, int minSlice, int maxSlice) {
         return Events.of(system).slices(type, minSlice, maxSlice).groups().map(groups -> {
             if (required != Required.NO_GROUPS) {
-                require(type, required == Required.ALL_GROUPS ? groups.size() : groups.initialCount());
+                require(type, required == Required.ALL_GROUPS ? groups.countWithoutMoves() : groups.initialCount());
             }
             warnIfTooMany(type, groups.size());
             return groups.size();

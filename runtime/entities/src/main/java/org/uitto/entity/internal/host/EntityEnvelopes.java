@@ -99,6 +99,18 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
                 : new Subject(id, key.sliceOf(id), own, false, impactOf(own), stashChangeOf(own));
     }
 
+    @Override
+    public MoveRole moveRoleOf(Object content) {
+        if (content instanceof EntityEvent.ChunkCopied) {
+            return MoveRole.COPY;
+        } else if (content instanceof EntityEvent.SlicesMoved) {
+            return MoveRole.CUT;
+        }
+        return content instanceof EntityEvent.SplitUpdated || content instanceof EntityEvent.SlicesReleased
+                ? MoveRole.BOOKKEEPING
+                : MoveRole.NONE;
+    }
+
     private static @Nullable StashChange stashChangeOf(EntityEvent event) {
         if (event instanceof EntityEvent.Stashed stashed) {
             return new StashChange(stashed.number(), StashChange.Kind.ADDED);

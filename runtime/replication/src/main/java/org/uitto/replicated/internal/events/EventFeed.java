@@ -34,6 +34,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.part.EventlessRanges;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.MoveBoundaries;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
@@ -71,7 +72,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
             Supplier<EventPageSenderInfo> origin,
             ErasedEventFilter.EntityReader entities,
             @Nullable SharedLog sharedLog,
-            EventlessRanges eventless) {
+            EventlessRanges eventless,
+            MoveBoundaries moves) {
         /** Creates the parameters for a group that is not a shared log. */
         public FeedSetup(
                 ActorRef<RaftInput> raft,
@@ -79,7 +81,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 LongSupplier clock,
                 Supplier<EventPageSenderInfo> origin,
                 ErasedEventFilter.EntityReader entities) {
-            this(raft, retention, clock, origin, entities, null, new EventlessRanges());
+            this(raft, retention, clock, origin, entities, null, new EventlessRanges(), new MoveBoundaries());
         }
     }
 
@@ -288,9 +290,12 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     }
 
     private Behavior<Input> onRequest(Reader request) {
+        Optional<EventPage> ofMove = pageOfMove(request);
         if (request.firstIndex() > applied.lastIndex()) {
             waiting.add(request);
             scheduleTick();
+        } else if (ofMove.isPresent()) {
+            reply(request, ofMove.get());
         } else if (isOfIdlePart(request)) {
             ofIdleParts.add(request);
             if (!timers.isTimerActive(Tick.IDLE_PARTS)) {
@@ -314,6 +319,24 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
             });
         }
         return this;
+    }
+
+    /** Returns the page that takes a reader over the copy or the cut of a move, which the log may no longer have. */
+    private Optional<EventPage> pageOfMove(Reader reader) {
+        String name = Objects.requireNonNullElse(reader.part(), MoveBoundaries.WHOLE_GROUP);
+        long first = reader.firstIndex();
+        long endOfCopy = Math.min(setup.moves().endOfCopy(name), applied.lastIndex());
+        if (first <= endOfCopy) {
+            return Optional.of(new EventPage(first, endOfCopy, 0, ByteString.emptyByteString()));
+        }
+        return setup.moves()
+                .nextCut(name, first)
+                .filter(cut -> cut.index() <= applied.lastIndex())
+                .map(cut -> EventPageCodec.filled(
+                        new EventPage(first, cut.index(), 0, ByteString.emptyByteString()),
+                        List.of(new EntityEventFile.StoredCommand(cut.index(), 0, ClassShapes.NONE, cut.event())),
+                        codec,
+                        Integer.MAX_VALUE));
     }
 
     /** Returns whether a retained page lacks events of a part that retains none. Its reader then learns of the whole gap at once. */

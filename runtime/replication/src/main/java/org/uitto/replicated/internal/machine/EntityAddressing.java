@@ -46,6 +46,11 @@ public interface EntityAddressing {
                 : new Subject("", 0, event, true, Impact.NONE, null);
     }
 
+    /** Classifies the content of a {@link Subject}. */
+    default MoveRole moveRoleOf(Object content) {
+        return MoveRole.NONE;
+    }
+
     /**
      * Returns an event to apply in place of one that Kryo cannot deserialize; empty if it belongs to no single entity.
      *
@@ -129,6 +134,17 @@ public interface EntityAddressing {
         default String entityId() {
             return "";
         }
+    }
+
+    /** The meaning of an event of a move or a split for the readers of events. */
+    enum MoveRole {
+        NONE,
+        /** It adds entities to the new group of a move, which has had no other event. */
+        COPY,
+        /** It takes entities from the group, and leads readers to the new one. */
+        CUT,
+        /** No reader needs it. */
+        BOOKKEEPING
     }
 
     /** The impact of an event on the data of erased entities. */

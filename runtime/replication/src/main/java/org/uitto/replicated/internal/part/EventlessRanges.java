@@ -57,6 +57,12 @@ public final class EventlessRanges {
         part.lastIndex = index;
     }
 
+    /** Returns the last index that may have an event of a part. */
+    public synchronized long lastIndexOf(String name) {
+        Part part = parts.get(name);
+        return part == null ? unknownIndex : part.lastIndex;
+    }
+
     /** Records that all events up to {@code index} have been passed to {@link #onEvent}. */
     public void onApplied(long index) {
         appliedIndex = index;

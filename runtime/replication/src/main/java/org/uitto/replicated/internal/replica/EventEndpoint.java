@@ -86,7 +86,8 @@ final class EventEndpoint {
                             lineage::origin,
                             applied::entityOf,
                             sharedLog,
-                            applied.eventless())),
+                            applied.eventless(),
+                            applied.moves())),
                     "events",
                     DispatcherSelector.sameAsParent());
             context.watch(open); // If the feed fails, the replica restarts with it.

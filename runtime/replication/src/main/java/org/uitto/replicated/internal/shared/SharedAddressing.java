@@ -106,6 +106,11 @@ public final class SharedAddressing implements EntityAddressing {
     }
 
     @Override
+    public MoveRole moveRoleOf(Object content) {
+        return ofAnyPart.moveRoleOf(content);
+    }
+
+    @Override
     public Optional<Object> placeholder(String manifest, Input event, ClassShapes writtenAs) {
         return ofAnyPart.placeholder(manifest, event, writtenAs);
     }

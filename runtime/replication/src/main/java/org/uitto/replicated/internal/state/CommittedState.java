@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
@@ -34,6 +35,7 @@ import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.part.EventlessRanges;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.MoveBoundaries;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.release.AppliedState;
 import org.uitto.replicated.internal.release.GroupClasses;
@@ -68,6 +70,7 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     boolean isOpening;
 
     final EventlessRanges eventless = new EventlessRanges();
+    private final MoveBoundaries moves = new MoveBoundaries();
     Erasures erasures = Erasures.NONE;
     private NoOpObserver noOpObserver = (array, offset, length) -> {};
     Runnable roomCheck = () -> {};
@@ -264,6 +267,11 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return eventless;
     }
 
+    /** Returns where moves have filled or vacated this group or its parts. Any thread may use the result. */
+    public MoveBoundaries moves() {
+        return moves;
+    }
+
     /** Returns the lineage of the applied entries. */
     public Lineage lineage() {
         return lineage;
@@ -388,13 +396,25 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return lastChangedSlice;
     }
 
-    private void recordImpact(Event event) {
-        if (event instanceof InPart inPart
-                && !((inPart.value() instanceof UnreadEvent unread ? unread.outline() : inPart.value())
-                        instanceof RowsChanged)) {
-            eventless.onEvent(inPart.part(), index); // Readers get no changes of rows.
+    /** @param part null unless this is a shared log */
+    private void recordForReaders(@Nullable String part, Object content) throws CodecException {
+        EntityAddressing.MoveRole role = entities.moveRoleOf(content);
+        if (role == EntityAddressing.MoveRole.COPY) {
+            moves.onCopy(part == null ? MoveBoundaries.WHOLE_GROUP : part, index);
+        } else if (part != null && role != EntityAddressing.MoveRole.BOOKKEEPING && !(content instanceof RowsChanged)) {
+            if (role == EntityAddressing.MoveRole.CUT) {
+                byte[] event = codec.copy().write(List.of(new InPart(part, content)));
+                moves.onCut(
+                        part,
+                        new MoveBoundaries.Cut(eventless.lastIndexOf(part), index, ByteString.fromArrayUnsafe(event)));
+            }
+            eventless.onEvent(part, index); // Readers get no changes of rows.
         }
+    }
+
+    private void recordImpact(Event event) throws CodecException {
         EntityAddressing.Subject subject = entities.subjectOf(event);
+        recordForReaders(event instanceof InPart inPart ? inPart.part() : null, subject.content());
         lastChangedSlice = subject.isOfApplication() ? subject.slice() : lastChangedSlice;
         if (subject.impact() == EntityAddressing.Impact.DROPS_COPIES) {
             releaseIndex = index;

@@ -366,9 +366,10 @@ public final class Snapshotter implements SnapshotControl {
                 ? otherMetadata.with(
                         EntryMetadata.EVENTLESS_RANGES, applied.eventless().toBytes())
                 : otherMetadata;
+        EntryMetadata withMoves = SnapshotCodec.with(
+                withRanges, EntryMetadata.MOVE_BOUNDARIES, applied.moves().toBytes());
         return content -> {
-            EntryMetadata withViews =
-                    SnapshotCodec.with(withRanges, EntryMetadata.VIEW_CHECKSUMS, version.builtViews());
+            EntryMetadata withViews = SnapshotCodec.with(withMoves, EntryMetadata.VIEW_CHECKSUMS, version.builtViews());
             EntryMetadata logMetadata =
                     erasures.lastIndex() == 0 ? withViews : withViews.with(EntryMetadata.ERASURES, erasures.toBytes());
             try {

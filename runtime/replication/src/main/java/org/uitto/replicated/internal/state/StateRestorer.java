@@ -119,6 +119,7 @@ public final class StateRestorer<State> {
                 codec.readSchemas(ofState, 0, ofState.length).all());
         reader.skipped = new UnknownDataTracker();
         applied.index = position.index();
+        applied.moves().restore(metadata.get(EntryMetadata.MOVE_BOUNDARIES).orElse(new byte[0]));
         metadata.get(EntryMetadata.EVENTLESS_RANGES)
                 .ifPresentOrElse(
                         ranges -> applied.eventless.restore(ranges, applied.index),

@@ -1,6 +1,7 @@
 package org.uitto.tools.operations;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -112,7 +113,7 @@ public final class MoveCommand extends ClusterCommand {
             return ExitCode.OK;
         }
         MoveRequest.Plan plan = preview.plan().toCompletableFuture().join();
-        plan.move().ifPresent(move -> printPlan(key, plan, move));
+        plan.move().ifPresent(move -> printPlan(system, key, plan, move));
         plan.layout()
                 .pending()
                 .ifPresent(split -> printText(
@@ -141,9 +142,18 @@ public final class MoveCommand extends ClusterCommand {
         return ExitCode.OK;
     }
 
-    private void printPlan(EntityTypeKey<?> key, MoveRequest.Plan plan, Split move) {
+    private void printPlan(ActorSystem<?> system, EntityTypeKey<?> key, MoveRequest.Plan plan, Split move) {
         printText(key.name() + " goes from " + placeOf(plan.log()) + " to " + placeOf(move.log()) + ", as "
                 + GroupLayout.nameOf(key, move.number()) + ".");
+        if (plan.createsLog()) {
+            List<String> logs = new EntityNode(system)
+                    .sharedLogs(cluster.timeout())
+                    .toCompletableFuture()
+                    .join();
+            printText("This creates the log " + move.log().orElseThrow()
+                    + ", with at least as many voters and zones as the type has."
+                    + (logs.isEmpty() ? "" : " The cluster's logs are " + String.join(", ", logs) + "."));
+        }
         printText(
                 "It has " + plan.entityCount() + (plan.entityCount() == 1 ? " entity" : " entities")
                         + ". Expect it to pause for about " + pauseSeconds(plan, move)
@@ -151,6 +161,11 @@ public final class MoveCommand extends ClusterCommand {
         plan.log()
                 .ifPresent(log -> printError("Warning: transactions of " + key.name() + " with the other types of "
                         + log + " will be refused."));
+        if (!plan.layout().vacated().isEmpty()) {
+            printError(
+                    "Warning: " + key.name() + " has moved before. Each move adds about 5 bytes to the offsets of its"
+                            + " projections, which must fit uitto.events.max-offset-length.");
+        }
     }
 
     private static long pauseSeconds(MoveRequest.Plan plan, Split move) {

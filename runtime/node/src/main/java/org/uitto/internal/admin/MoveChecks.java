@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.log.Configuration;
+import org.uitto.log.Member;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicaStatus;
@@ -22,7 +24,7 @@ public final class MoveChecks {
 
     /** Returns the status of each member of a group; none while it has no leader, or its members are changing. */
     private CompletionStage<List<ReplicaStatus>> members(String group) {
-        return groups.leader(group).thenCompose(found -> {
+        return groups.leaderAtItsAddress(group).thenCompose(found -> {
             Configuration members = found.map(GroupStatus::configuration)
                     .filter(own -> !own.isJoint() && own.target().isEmpty())
                     .orElse(Configuration.UNKNOWN);
@@ -73,6 +75,31 @@ public final class MoveChecks {
             }
             return voters;
         });
+    }
+
+    /** Returns the addresses of a group's voters by node id; fails while it has no leader, or its members are changing. */
+    public CompletionStage<Map<String, String>> votersOf(String group) {
+        return groups.leader(group).thenApply(leader -> {
+            Configuration members = leader.filter(status -> status.configurationIndex() <= status.commitIndex())
+                    .map(GroupStatus::configuration)
+                    .filter(own -> !own.isJoint() && own.target().isEmpty())
+                    .orElseThrow(
+                            () -> new IllegalStateException(group + " has no leader, or its members are changing"));
+            Map<String, String> voters = new TreeMap<>();
+            members.voters()
+                    .forEach(node ->
+                            voters.put(node.value(), members.contactOf(node).orElse("")));
+            return voters;
+        });
+    }
+
+    /** Requests that a group have these nodes, given as addresses by id, among its voters. */
+    public CompletionStage<Void> addVoters(String group, Map<String, String> voters) {
+        MembershipChange change = MembershipChange.NONE;
+        for (Map.Entry<String, String> voter : voters.entrySet()) {
+            change = change.adding(new NodeId(voter.getKey()), Member.at(voter.getValue()));
+        }
+        return groups.changeMembers(group, change).thenAccept(outcome -> {});
     }
 
     /** Checks that all members of a shared log are ready to run a part. */

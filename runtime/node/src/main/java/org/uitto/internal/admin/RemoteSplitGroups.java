@@ -38,6 +38,17 @@ public record RemoteSplitGroups(
         return search.find(new GroupId(group), TIMEOUT).thenApply(leader -> leader.map(LeaderSearch.Leader::status));
     }
 
+    /** Like {@link #leader}, but also empty while the leader has restarted at an address that its group has yet to log. */
+    CompletionStage<Optional<GroupStatus>> leaderAtItsAddress(String group) {
+        return leader(group)
+                .thenCompose(found -> found.flatMap(
+                                leader -> leader.configuration().contactOf(leader.node()))
+                        .map(address -> status(group, address)
+                                .handle((status, failure) -> found.filter(leader ->
+                                        status != null && status.group().node().equals(leader.node()))))
+                        .orElse(CompletableFuture.completedFuture(found)));
+    }
+
     /** Returns the status of the replica at {@code address}; fails if it does not reply. */
     CompletionStage<ReplicaStatus> status(String group, String address) {
         return adminClient.status(new GroupId(group), address, false, TIMEOUT);

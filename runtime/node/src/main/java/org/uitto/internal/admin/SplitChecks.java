@@ -133,7 +133,7 @@ public final class SplitChecks {
      */
     public CompletionStage<Optional<Map<String, String>>> membersForSplit(String firstGroup, String parent) {
         return groups.leader(firstGroup)
-                .thenCombine(groups.leader(parent), (first, status) -> {
+                .thenCombine(groups.leaderAtItsAddress(parent), (first, status) -> {
                     first.ifPresent(SplitChecks::requireThirdVersion);
                     status.ifPresent(SplitChecks::requireThirdVersion);
                     first.ifPresent(SplitChecks::votersThatAreUp);

@@ -95,6 +95,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.release.ReleaseId;
 
 /** Moves entity types on real nodes. A subclass selects the store. */
@@ -673,12 +674,73 @@ abstract class MoveScenarios {
         assertTrue(
                 refusal.matches(
                         storeOf("a").equals("disk")
-                                ? "node a needs about 3221225472 MiB of free space in .*, and has \\d+ MiB. Enlarge the disk"
+                                ? "node a needs about 3221225472 MiB of free space in .* beyond uitto.store.min-free-space, and has \\d+ MiB. Enlarge the disk"
                                 : "node a would reach its memory limit .* 1073741824 MiB. Raise -Xmx, or use the disk store"),
                 refusal);
         assertEquals(2, join(add(system, "anna", "2")));
         join(move(system, BOX, "main"));
         assertEquals(List.of("1", "2"), items(system, BOX, "anna"));
+    }
+
+    @Test
+    void theSizeOfAMoveCountsAllEntitiesKeysAndViews() {
+        create("", List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        fill(system, 3_000);
+        List<String> late = IntStream.range(0, 100)
+                .mapToObj(i -> "large" + i)
+                .filter(id -> BOX.sliceOf(id) >= 512)
+                .limit(10)
+                .toList();
+        late.forEach(id -> join(add(system, id, "x".repeat(100_000))));
+        IntStream.range(0, 100)
+                .forEach(i -> join(members(system).create("m" + i, new Member(i + "e".repeat(500), "c".repeat(500)))));
+
+        long ofBoxes = sizeOf(system, BOX);
+        assertTrue(ofBoxes > 1_300_000 && ofBoxes < 1_500_000, "" + ofBoxes);
+        // The e-mail address is also in the unique index, and the city in the view.
+        assertTrue(sizeOf(system, MEMBER) > 100 * 2_000, "" + sizeOf(system, MEMBER));
+        join(move(system, BOX, "main"));
+        Waiting.waitAtMost(TIMEOUT).until(() -> HeapMonitor.get(system).reservedBytes() == 0);
+    }
+
+    private static long sizeOf(ActorSystem<?> system, EntityTypeKey<?> key) {
+        Split move = join(EntityMoves.of(system)
+                        .request(key, Optional.of("main"), TIMEOUT)
+                        .plan())
+                .move()
+                .orElseThrow();
+        return Objects.requireNonNull(move.move()).sizeBytes();
+    }
+
+    @Test
+    void aNewClientLearnsOfARefusalAndCanRepeatTheMove() {
+        create("uitto.release = first", List.of("a", "b"));
+        start("a", "");
+        start("b", "uitto.release = second");
+        join(add(system("a"), "anna", "1"));
+
+        assertRefused("runs another release", move(startSystem("client", ""), BOX, "main"));
+        stop("b");
+        start("b", "");
+        Waiting.waitAtMost(TIMEOUT)
+                .until(() -> join(Raft.get(system("b")).operations().readiness(TIMEOUT))
+                        .isReady());
+
+        join(move(startSystem("next-client", ""), BOX, "main"));
+        assertEquals(List.of("1"), items(system("a"), BOX, "anna"));
+    }
+
+    @Test
+    void aMoveWorksRightAfterTheOnlyNodeHasChangedItsPort() {
+        create(LINE, List.of("a"));
+        join(add(start("a", ""), "anna", "1"));
+        for (String place : List.of("own", "other")) {
+            stop("a");
+            ports.put("a", PortAllocator.next());
+            join(move(start("a", ""), BOX, place));
+        }
+        assertEquals(List.of("1"), items(system("a"), BOX, "anna"));
     }
 
     @Test

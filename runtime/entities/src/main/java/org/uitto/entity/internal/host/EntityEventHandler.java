@@ -3,6 +3,7 @@ package org.uitto.entity.internal.host;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Deleted;
@@ -20,6 +21,7 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.entity.internal.storage.ImportOffset;
+import org.uitto.entity.internal.storage.MovePage;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
@@ -39,6 +41,7 @@ final class EntityEventHandler<Command> {
     private final VersionListener<Omission> versions;
     private final ActiveEntityCache<Command> active;
     private final EntityFailures<Command> failures;
+    private BiConsumer<Long, MovePage> onCopied = (moveId, page) -> {};
 
     /** @param versions receives how the stored states and events that are read differ from the classes */
     EntityEventHandler(
@@ -56,6 +59,11 @@ final class EntityEventHandler<Command> {
                 versions,
                 active,
                 (entities, record, event) -> applyToEntity(entities, key.sliceOf(event.entityId()), record, event));
+    }
+
+    /** Passes each page of a move to {@code observer}, with the move's id. A leader may pass one twice in a row. */
+    void observeCopiedPages(BiConsumer<Long, MovePage> observer) {
+        onCopied = observer;
     }
 
     EntityFailures<Command> failures() {
@@ -130,10 +138,10 @@ final class EntityEventHandler<Command> {
         if (event instanceof Divided divided) {
             return entities.withRange(new SliceRange(0, divided.groups()));
         } else if (event instanceof EntityEvent.ChunkCopied copied) {
-            return MoveHandler.apply(
-                    entities,
-                    copied,
-                    page -> page.addTo(entities, codec, versions.forWholeState(), failures::recovered));
+            return MoveHandler.apply(entities, copied, page -> {
+                onCopied.accept(copied.moveId(), page);
+                return page.addTo(entities, codec, versions.forWholeState(), failures::recovered);
+            });
         } else if (SplitHandler.isSplitEvent(event)) {
             return SplitHandler.apply(key, entities, event);
         } else if (event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased) {

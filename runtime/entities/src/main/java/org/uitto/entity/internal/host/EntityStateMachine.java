@@ -140,6 +140,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         this.splits = new SplitHandler(key, effects, setup.splits(), context.protocolVersion());
         this.moves = new MoveHandler(
                 key, context, setup.history() == null ? null : setup.history().node(), events::speculate);
+        events.observeCopiedPages(moves::onCopied);
         this.rebuilds = setup.history() == null
                 ? null
                 : new RebuildHandler<>(
@@ -214,7 +215,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         } else if (command instanceof UniqueCommand.Inspect<Command> query) {
             return unique.requests().onInspect(entities, query);
         } else if (command instanceof MoveCommand.Measure<Command> query) {
-            return moves.onMeasure(entities, query);
+            return moves.onMeasure(entities, query, views);
         } else if (command instanceof MoveCommand.SendChunk<Command> query) {
             return moves.onSendChunk(entities, query, invoker.restoreIdsIn(entities));
         }

@@ -14,7 +14,7 @@ public sealed interface MoveCommand<Command> extends EntityCommand<Command> {
     /**
      * The reply to {@link Measure}.
      *
-     * @param sizeBytes estimated from a sample
+     * @param sizeBytes that of all entities, keys, messages and views, with their approximate overhead
      * @param release that of the application on the node that has replied
      */
     record Size(int entityCount, long sizeBytes, long release) implements KryoSerializable {}

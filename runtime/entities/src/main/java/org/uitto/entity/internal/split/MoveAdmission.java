@@ -2,6 +2,7 @@ package org.uitto.entity.internal.split;
 
 import java.io.File;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -18,10 +19,11 @@ import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.MoveDetails;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.release.ReleaseId;
+import org.uitto.store.internal.StoreSettings;
 import org.uitto.store.internal.Stores;
 
 /**
- * Decides whether this node can take part in a planned move. It starts the new group only then, and the cut waits for that. Otherwise it cancels the move with its reason. Thread-safe.
+ * Decides whether this node can take part in a planned move. It starts the new group only then, and the cut waits for that. It reserves the memory until the copy ends. Otherwise it cancels the move with its reason. Thread-safe.
  */
 public final class MoveAdmission {
     private static final Logger LOG = LoggerFactory.getLogger(MoveAdmission.class);
@@ -36,6 +38,9 @@ public final class MoveAdmission {
     private final Set<Split> examined = ConcurrentHashMap.newKeySet();
     private final Set<Split> admitted = ConcurrentHashMap.newKeySet();
 
+    /** The ids of the moves that are no longer planned. Guarded by this object's lock. */
+    private final Set<Long> decided = new HashSet<>();
+
     public MoveAdmission(EntityNode node, EntityTypeKey<?> key, Runnable onAdmitted) {
         this.node = node;
         this.key = key;
@@ -44,7 +49,16 @@ public final class MoveAdmission {
 
     /** Returns whether the new group of a move may start. If that is not known yet, it starts to find out. */
     public boolean admits(Split split) {
+        MoveDetails move = Objects.requireNonNull(split.move());
         if (split.phase() != Split.Phase.PLANNED) {
+            synchronized (this) {
+                decided.add(move.id());
+                if (split.isCopying() && takesPart(split) && !isOnDisk()) {
+                    heap().reserve(move.id(), move.sizeBytes()); // This process may have started since the admission.
+                } else {
+                    heap().release(move.id());
+                }
+            }
             return true;
         } else if (examined.add(split)) {
             node.system().dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> examine(split));
@@ -52,10 +66,27 @@ public final class MoveAdmission {
         return admitted.contains(split);
     }
 
-    private void examine(Split split) {
-        boolean takesPart = split.members().containsKey(node.name())
+    private HeapMonitor heap() {
+        return HeapMonitor.get(node.system());
+    }
+
+    private boolean isOnDisk() {
+        return Stores.get(node.system()).onDisk(key.name());
+    }
+
+    private boolean takesPart(Split split) {
+        return split.members().containsKey(node.name())
                 || split.log().filter(node.checks()::mayBeMember).isPresent();
-        Optional<String> obstacle = takesPart ? obstacle(Objects.requireNonNull(split.move())) : Optional.empty();
+    }
+
+    private void examine(Split split) {
+        MoveDetails move = Objects.requireNonNull(split.move());
+        Optional<String> obstacle = takesPart(split) ? obstacle(move) : Optional.empty();
+        synchronized (this) {
+            if (decided.contains(move.id())) { // Another node may have cancelled it meanwhile.
+                heap().release(move.id());
+            }
+        }
         if (obstacle.isEmpty()) {
             admitted.add(split);
             onAdmitted.run();
@@ -73,16 +104,19 @@ public final class MoveAdmission {
         if (move.release() != ReleaseId.of(system)) {
             return Optional.of(
                     "runs another release of the application than other nodes. Finish the rolling update or, if their class paths always differ, set uitto.release");
-        } else if (!Stores.get(system).onDisk(key.name())
-                && !HeapMonitor.get(system).hasRoomFor(move.sizeBytes())) {
+        } else if (!isOnDisk() && !heap().tryReserve(move.id(), move.sizeBytes())) {
             return Optional.of("would reach its memory limit with a second copy of the entities, of about "
                     + mebibytes(move.sizeBytes()) + ". Raise -Xmx, or use the disk store");
         }
         File folder = new File(system.settings().config().getString("uitto.data-directory"));
         long neededBytes = COPIES_ON_DISK * move.sizeBytes();
-        return folder.getTotalSpace() > 0 && folder.getUsableSpace() < neededBytes
-                ? Optional.of("needs about " + mebibytes(neededBytes) + " of free space in " + folder + ", and has "
-                        + mebibytes(folder.getUsableSpace()) + ". Enlarge the disk")
+        // The disk store takes no page with less than its minimum.
+        long minimumBytes = isOnDisk() ? system.settings().config().getBytes(StoreSettings.MIN_FREE_SPACE) : 0;
+        long freeBytes = Math.max(0, folder.getUsableSpace() - minimumBytes);
+        return folder.getTotalSpace() > 0 && freeBytes < neededBytes
+                ? Optional.of("needs about " + mebibytes(neededBytes) + " of free space in " + folder
+                        + (isOnDisk() ? " beyond " + StoreSettings.MIN_FREE_SPACE : "") + ", and has "
+                        + mebibytes(freeBytes) + ". Enlarge the disk")
                 : Optional.empty();
     }
 

@@ -4,6 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -20,9 +22,12 @@ import org.uitto.entity.internal.storage.CopyState;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.MovePage;
 import org.uitto.entity.internal.storage.MovePageReader;
+import org.uitto.entity.internal.storage.MoveSizer;
 import org.uitto.entity.internal.storage.SplitState;
 import org.uitto.entity.internal.unique.UniqueCommand;
+import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.KeyTask;
@@ -30,20 +35,30 @@ import org.uitto.replicated.internal.machine.DeferredReply;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.release.ReleaseId;
 
 /** Handles the commands and the event of a move's copy in one group; see {@code docs/internals/mechanisms/moving.md}. */
 public final class MoveHandler {
-    /** The approximate overhead of an entity in either store. */
-    private static final int BYTES_PER_ENTITY = 100;
 
     private final EntityTypeKey<?> key;
     private final StateMachineContext context;
     private final KryoCodec codec;
     private final @Nullable EntityNode node;
     private final BiFunction<EntityTable, EntityEvent, EntityTable> eventHandler;
+
+    /** The latest measurement of the size, which may be in progress. */
+    private @Nullable CompletionStage<MoveCommand.Size> size;
+
+    /** Until when requests get {@link #size}: after its end for as long as it took, because they may time out before. */
+    private volatile long sizeExpiryNanos;
+
+    private volatile boolean isSizeKnown;
+
+    /** The position after the last page that this replica has added. */
+    private byte[] copiedUntil = {};
 
     /** @param node null in a test kit */
     public MoveHandler(
@@ -93,18 +108,24 @@ public final class MoveHandler {
                 entities.count());
     }
 
-    public Decision<EntityEvent, EntityTable> onMeasure(EntityTable entities, MoveCommand.Measure<?> query) {
-        // The first use of the release reads the class path.
-        return reply(
-                entities,
-                query.replyTo(),
-                new DeferredReply(MovePageReader.read(entities, entities, new byte[0], codec)
-                        .thenApplyAsync(
-                                page -> new MoveCommand.Size(
-                                        entities.count(),
-                                        entities.count() * (page.meanEntityBytes() + BYTES_PER_ENTITY),
-                                        ReleaseId.of(context.system())),
-                                context.system().dispatchers().lookup(DispatcherSelector.blocking()))));
+    public Decision<EntityEvent, EntityTable> onMeasure(
+            EntityTable entities, MoveCommand.Measure<?> query, ViewFunctions views) {
+        Platform platform = Platform.of(context.system());
+        long startNanos = platform.nanoTime();
+        if (size == null || (isSizeKnown && startNanos - sizeExpiryNanos >= 0)) {
+            isSizeKnown = false;
+            // The first use of the release reads the class path, so it needs the blocking dispatcher too.
+            Executor blocking = context.system().dispatchers().lookup(DispatcherSelector.blocking());
+            size = MoveSizer.measure(entities, views, blocking)
+                    .thenApplyAsync(
+                            bytes -> new MoveCommand.Size(entities.count(), bytes, ReleaseId.of(context.system())),
+                            blocking)
+                    .whenComplete((measured, failure) -> {
+                        sizeExpiryNanos = 2 * platform.nanoTime() - startNanos;
+                        isSizeKnown = true;
+                    });
+        }
+        return reply(entities, query.replyTo(), new DeferredReply(size));
     }
 
     public Decision<EntityEvent, EntityTable> onSendChunk(
@@ -170,6 +191,14 @@ public final class MoveHandler {
         return reply(after, write.replyTo(), progressOf(after))
                 .withEvents((List<EntityEvent>) events, after)
                 .withGrowth(() -> context.hasMemoryReserve().getAsBoolean() ? -1 : 1);
+    }
+
+    /** Counts a page against the memory that this node has reserved for the move. */
+    public void onCopied(long moveId, MovePage page) {
+        if (!Arrays.equals(copiedUntil, page.next())) {
+            copiedUntil = page.next();
+            HeapMonitor.get(context.system()).useReserved(moveId, page.sizeBytes());
+        }
     }
 
     private static Decision<EntityEvent, EntityTable> reply(EntityTable entities, ActorRef<?> replyTo, Object message) {

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
@@ -19,7 +21,6 @@ import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.MoveDetails;
-import org.uitto.internal.admin.CatalogQuery;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.Consistency;
 import org.uitto.text.internal.Durations;
@@ -35,8 +36,10 @@ public final class MoveRequest {
      * @param log the group of the shared log that has its entities; empty for its own groups
      * @param move the split to record; empty if the type is in its place, or another split is pending
      * @param entityCount 0 without {@code move}
+     * @param createsLog whether {@code move} goes to a log that the cluster does not have
      */
-    public record Plan(GroupLayout layout, Optional<String> log, Optional<Split> move, int entityCount) {}
+    public record Plan(
+            GroupLayout layout, Optional<String> log, Optional<Split> move, int entityCount, boolean createsLog) {}
 
     private final EntityTypeRouter router;
     private final EntityNode node;
@@ -44,8 +47,12 @@ public final class MoveRequest {
     private final Optional<String> log;
     private final Duration timeout;
 
+    /** Whether a step has passed all checks and asked for the size since the timeout was last scheduled. */
+    private final AtomicBoolean hasMeasured = new AtomicBoolean();
+
     // Steps run one after another, on any thread.
-    private volatile int awaitedNumber = -1;
+    private volatile long awaitedId;
+
     private volatile List<String> retiredParts = List.of();
     private volatile String progress = "nothing has moved, because its first group has not replied";
 
@@ -58,9 +65,9 @@ public final class MoveRequest {
         this.timeout = timeout;
     }
 
-    /** Returns the plan, or fails with the refusal. Changes nothing. */
+    /** Returns the plan, or fails with the refusal. Changes nothing. The timeout does not limit the measuring. */
     public CompletionStage<Plan> plan() {
-        return repeat(() -> router.refresh().thenCompose(this::planFor));
+        return repeat(() -> router.refresh().thenCompose(this::planFor), true);
     }
 
     /** Describes the pending move of {@code layout}. */
@@ -84,19 +91,29 @@ public final class MoveRequest {
 
     /** Completes with the final layout when the type is in its place. */
     public CompletionStage<GroupLayout> run() {
-        return repeat(() -> router.refresh()
-                .thenCompose(layout -> planFor(requireNotCancelled(layout)))
-                .thenCompose(plan -> plan.map(this::advance).orElse(completedFuture(Optional.empty()))));
+        return repeat(
+                () -> router.refresh()
+                        .thenCompose(layout -> planFor(requireNotCancelled(layout)))
+                        .thenCompose(plan -> plan.map(this::advance).orElse(completedFuture(Optional.empty()))),
+                false);
     }
 
-    private <T> CompletionStage<T> repeat(Supplier<CompletionStage<Optional<T>>> step) {
+    private <T> CompletionStage<T> repeat(Supplier<CompletionStage<Optional<T>>> step, boolean awaitsSize) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        node.schedule(
-                timeout,
-                () -> result.completeExceptionally(new TimeoutException("The move of entity type " + key.name()
-                        + " was not complete after " + Durations.format(timeout) + ": " + progress + ".")));
+        scheduleTimeout(result, awaitsSize);
         repeat(step, result);
         return result;
+    }
+
+    private void scheduleTimeout(CompletableFuture<?> result, boolean awaitsSize) {
+        node.schedule(timeout, () -> {
+            if (awaitsSize && hasMeasured.getAndSet(false) && !result.isDone()) {
+                scheduleTimeout(result, true);
+            } else {
+                result.completeExceptionally(new TimeoutException("The move of entity type " + key.name()
+                        + " was not complete after " + Durations.format(timeout) + ": " + progress + "."));
+            }
+        });
     }
 
     private <T> void repeat(Supplier<CompletionStage<Optional<T>>> step, CompletableFuture<T> result) {
@@ -123,9 +140,9 @@ public final class MoveRequest {
 
     private GroupLayout requireNotCancelled(GroupLayout layout) {
         for (Split split : layout.splits()) {
-            if (split.number() == awaitedNumber
+            if (split.move() != null
+                    && split.move().id() == awaitedId
                     && split.phase() == Split.Phase.CANCELLED
-                    && split.move() != null
                     && split.log().equals(log)) {
                 throw new IllegalStateException(split.move().refusal());
             }
@@ -138,7 +155,7 @@ public final class MoveRequest {
         String owner = GroupLayout.nameOf(key, layout.ownerOf(0));
         Optional<String> current = node.logOf(owner);
         if (layout.pending().isPresent() || current.equals(log)) {
-            return completedFuture(Optional.of(new Plan(layout, current, Optional.empty(), 0)));
+            return completedFuture(Optional.of(new Plan(layout, current, Optional.empty(), 0, false)));
         } else if (layout.ranges().size() > 1) {
             throw new IllegalStateException("it has " + layout.ranges().size()
                     + " groups. A type in a shared log has one, and groups cannot be merged");
@@ -149,29 +166,49 @@ public final class MoveRequest {
         progress = "nothing has moved, because one of its groups has no leader, or its members are changing";
         return votersIfFit(key.group())
                 .thenCombine(votersIfFit(owner), (ofFirst, ofOwner) -> ofFirst.isEmpty() ? ofFirst : ofOwner)
-                // A log that does not exist yet has no members.
-                .thenCompose(voters -> log.map(group -> node.checks()
-                                .moves()
-                                .votersIfFit(group, Optional.empty())
-                                .thenCompose(ofLog -> ofLog.isEmpty()
-                                        ? completedFuture(voters)
-                                        : readCatalog(group).thenApply(read -> voters)))
-                        .orElse(completedFuture(voters)))
                 .thenCompose(voters -> voters.isEmpty()
                         ? completedFuture(Optional.empty())
-                        : node.<MoveCommand.Size>query(
-                                        owner, Consistency.linearizable(), MoveCommand.Measure::new, REQUEST_TIMEOUT)
-                                .thenApply(size -> Optional.of(new Plan(
-                                        layout,
-                                        current,
-                                        Optional.of(splitFor(layout, voters, size)),
-                                        size.entityCount()))));
+                        // A client that knows of no split learns of cancelled ones only from the whole layout.
+                        : router.reader()
+                                .read(Consistency.linearizable(), true)
+                                .thenCompose(whole -> offered(whole).equals(layout)
+                                        ? planWith(layout, current, voters)
+                                        : completedFuture(Optional.empty())));
     }
 
-    private CompletionStage<Void> readCatalog(String group) {
-        return CatalogQuery.retiredParts(node.system(), node.ref(group), REQUEST_TIMEOUT)
-                .thenAccept(catalog -> retiredParts = catalog.orElseThrow(() ->
-                        new IllegalStateException(group + " is a single actor. Choose another name for the log")));
+    private CompletionStage<Optional<Plan>> planWith(
+            GroupLayout layout, Optional<String> current, Map<String, String> voters) {
+        String owner = GroupLayout.nameOf(key, layout.ownerOf(0));
+        return log.map(group -> checkLog(group, voters.keySet()))
+                .orElse(completedFuture(false))
+                .thenCompose(createsLog -> {
+                    hasMeasured.set(true);
+                    progress = "nothing has moved, because " + owner + " has not finished measuring its entities";
+                    return node.<MoveCommand.Size>query(
+                                    owner, Consistency.linearizable(), MoveCommand.Measure::new, REQUEST_TIMEOUT)
+                            .thenApply(size -> Optional.of(new Plan(
+                                    layout,
+                                    current,
+                                    Optional.of(splitFor(layout, voters, size)),
+                                    size.entityCount(),
+                                    createsLog)));
+                });
+    }
+
+    /** Fails if a log cannot take the type. Returns whether it is new: a log that does not exist has no members. */
+    private CompletionStage<Boolean> checkLog(String group, Set<String> voters) {
+        return node.checks()
+                .moves()
+                .votersIfFit(group, Optional.empty())
+                .thenCompose(ofLog -> ofLog.isEmpty()
+                        ? node.sharedLogs(REQUEST_TIMEOUT).thenApply(logs -> !logs.contains(group))
+                        : MoveVoters.catalogOf(node, group).thenCompose(catalog -> {
+                            retiredParts = catalog.retired();
+                            return catalog.parts().isEmpty()
+                                    ? completedFuture(false)
+                                    : MoveVoters.require(node, voters, group, ofLog.keySet())
+                                            .thenApply(done -> false);
+                        }));
     }
 
     private CompletionStage<Map<String, String>> votersIfFit(String group) {
@@ -193,7 +230,7 @@ public final class MoveRequest {
             return completedFuture(Optional.of(plan.layout()));
         }
         Split split = awaited.get();
-        awaitedNumber = split.number();
+        awaitedId = split.move() == null ? 0 : split.move().id();
         progress = "the " + (split.isMove() ? "move" : "split") + " that creates "
                 + GroupLayout.nameOf(key, split.number()) + " is in phase " + split.phase()
                 + ", and continues. Check that all members are up";
@@ -201,7 +238,7 @@ public final class MoveRequest {
         String group = GroupLayout.nameOf(key, split.number());
         if (split.log().equals(log) && split.phase() == Split.Phase.PLANNED && retiredParts.contains(group)) {
             // A log takes no name twice, so the move starts again with the next number.
-            awaitedNumber = -1;
+            awaitedId = 0;
             recorded = recorded.thenCompose(
                     planned -> record(split.cancelled(group + " was retired with an earlier type of this name")));
         }
@@ -209,6 +246,13 @@ public final class MoveRequest {
     }
 
     private CompletionStage<GroupLayout> record(Split split) {
-        return node.ask(key.group(), replyTo -> new SplitCommand.UpdateSplit<>(split, replyTo), REQUEST_TIMEOUT);
+        return node.<GroupLayout>ask(
+                        key.group(), replyTo -> new SplitCommand.UpdateSplit<>(split, replyTo), REQUEST_TIMEOUT)
+                .thenApply(this::offered);
+    }
+
+    private GroupLayout offered(GroupLayout layout) {
+        router.offer(layout);
+        return layout;
     }
 }

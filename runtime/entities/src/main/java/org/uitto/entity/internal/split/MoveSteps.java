@@ -49,14 +49,19 @@ record MoveSteps(EntityNode node, EntityTypeKey<?> key, Split split) {
         return progress().handle((copied, failure) -> failure == null && copied.moveId() != 0);
     }
 
-    /** Returns whether the new group runs on all its voters, and has no data of another move. */
+    /** Returns whether the new group runs on all its voters, has enough of them, and has no data of another move. */
     private CompletionStage<Boolean> startGroup() {
-        CompletionStage<Boolean> isStarted = split.log()
-                .map(log -> node.checks()
-                        .moves()
-                        .requireAttached(log, group())
-                        .thenCompose(done -> node.addPart(log, group())))
-                .orElseGet(() -> node.checks().isReadyForCopy(node.raftGroupOf(parent()), group()));
+        String from = node.raftGroupOf(parent());
+        CompletionStage<Boolean> isStarted = MoveVoters.ensure(
+                        node, from, split.log().orElse(group()), group())
+                .thenCompose(hasVoters -> !hasVoters
+                        ? completedFuture(false)
+                        : split.log()
+                                .map(log -> node.checks()
+                                        .moves()
+                                        .requireAttached(log, group())
+                                        .thenCompose(done -> node.addPart(log, group())))
+                                .orElseGet(() -> node.checks().isReadyForCopy(from, group())));
         return isStarted.thenCompose(started -> started ? progress().thenApply(empty -> true) : completedFuture(false));
     }
 

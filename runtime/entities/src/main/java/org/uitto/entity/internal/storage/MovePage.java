@@ -33,17 +33,24 @@ public record MovePage(
         List<MailboxItem> items,
         byte[] next,
         boolean isLast) {
+    // The approximate overheads on the heap, which exceed those on disk.
+    private static final int BYTES_PER_ENTITY = 100;
+    private static final int BYTES_PER_ROW = 200;
+
     /** A stashed command or, with the number 0 and no bytes, the fact that an entity is remembered. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record MailboxItem(String entityId, long number, byte[] command) {}
 
-    /** Returns the mean size of its entities with their ids; 0 if it has none. */
-    public long meanEntityBytes() {
-        return (long) rows.stream()
-                .filter(row -> row.key().kind().equals(EntityKeys.ENTITY))
-                .mapToInt(row -> row.key().bytes().length + row.value().length)
-                .average()
-                .orElse(0);
+    /** Returns the approximate size of its rows and items in a store. */
+    public long sizeBytes() {
+        return rows.stream()
+                        .mapToLong(row -> row.key().bytes().length
+                                + row.value().length
+                                + (row.key().kind().equals(EntityKeys.ENTITY) ? BYTES_PER_ENTITY : BYTES_PER_ROW))
+                        .sum()
+                + items.stream()
+                        .mapToLong(item -> BYTES_PER_ROW + item.entityId.length() + item.command.length)
+                        .sum();
     }
 
     /**

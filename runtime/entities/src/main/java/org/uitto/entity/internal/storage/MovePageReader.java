@@ -61,14 +61,20 @@ public final class MovePageReader {
     public static CompletionStage<MovePage> read(
             EntityTable committed, EntityTable table, byte[] position, KryoCodec codec) {
         if (!table.isOnDisk()) {
-            return CompletableFuture.completedFuture(
-                    new MovePageReader(table, new StoredEntityCodec(codec, new VersionDifferences<>())).from(position));
+            return CompletableFuture.completedFuture(readNow(table, position, codec));
         }
-        DiskStore store = table.disk().store();
-        return store.write(committed, written -> {
+        return table.disk().store().write(committed, written -> {
             written.requireComplete();
-            return new MovePageReader(table, store.codec).from(position);
+            return readNow(table, position, codec);
         });
+    }
+
+    /** Reads a page on this thread. From the disk store it has what has been written so far. */
+    static MovePage readNow(EntityTable table, byte[] position, KryoCodec codec) {
+        StoredEntityCodec entities = table.isOnDisk()
+                ? table.disk().store().codec
+                : new StoredEntityCodec(codec, new VersionDifferences<>());
+        return new MovePageReader(table, entities).from(position);
     }
 
     private MovePage from(byte[] position) {

@@ -43,6 +43,7 @@ final class HeapLimit {
     private volatile boolean isReached;
     private volatile boolean isCritical;
     private volatile long estimatedBytes;
+    private volatile long reservedBytes;
 
     /** The occupancy before the latest drop, or the highest since. */
     private long peakBytes;
@@ -77,6 +78,16 @@ final class HeapLimit {
         return Math.min(share(heap.maxBytes(), percent), share(heap.maxOldBytes(), MAX_OLD_PERCENT));
     }
 
+    /** Keeps this many bytes below the limit free: they count as live from the next sample on. For any thread. */
+    void setReserved(long bytes) {
+        reservedBytes = bytes;
+    }
+
+    /** Returns the limit without the reserved bytes. */
+    long unreservedLimitBytes() {
+        return Math.max(0, limitBytes() - reservedBytes);
+    }
+
     private static long share(long bytes, int percent) {
         return bytes / 100 * percent;
     }
@@ -88,7 +99,7 @@ final class HeapLimit {
      */
     boolean sample(boolean hasDataChanged) {
         long occupied = heap.occupiedBytes();
-        long limit = limitBytes();
+        long limit = unreservedLimitBytes();
         if (occupied > lastBytes) {
             peakBytes = occupied;
         } else if (peakBytes - occupied >= share(heap.maxBytes(), MIN_CYCLE_PERCENT)) {
@@ -117,6 +128,7 @@ final class HeapLimit {
         lastBytes = heap.occupiedBytes();
         peakBytes = lastBytes;
         estimatedBytes = live;
-        isReached = live >= (isReached ? share(limitBytes(), RESUME_PERCENT) : limitBytes());
+        long limit = unreservedLimitBytes();
+        isReached = live >= (isReached ? share(limit, RESUME_PERCENT) : limit);
     }
 }

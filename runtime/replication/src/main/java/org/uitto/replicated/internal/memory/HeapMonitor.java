@@ -2,6 +2,8 @@ package org.uitto.replicated.internal.memory;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -45,6 +47,10 @@ public final class HeapMonitor implements Extension {
     private final @Nullable HeapLimit limit;
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
     private final LongAdder rejections = new LongAdder();
+
+    /** The bytes by the id of their move. Guarded by its own lock. */
+    private final Map<Long, Long> reservations = new HashMap<>();
+
     private volatile boolean hasDataChanged;
     private volatile boolean isFull;
     private volatile boolean isCritical;
@@ -102,13 +108,51 @@ public final class HeapMonitor implements Extension {
         return limit == null ? Double.NaN : (double) limit.limitBytes();
     }
 
-    /** Returns whether this many further bytes stay below the limit. Blocks, because it may force a collection. */
-    public boolean hasRoomFor(long bytes) {
-        if (heap == null || limit == null || heap.occupiedBytes() + bytes < limit.limitBytes()) {
-            return true;
-        }
+    /**
+     * Reserves room for the copy of a move, unless it would exceed the limit together with the other reservations.
+     * Other writes then reach the limit so much earlier. Blocks, because it may force a collection.
+     */
+    public boolean tryReserve(long moveId, long bytes) {
         synchronized (COLLECTING) {
-            return heap.measureLiveBytes() + bytes < limit.limitBytes();
+            boolean hasRoom = heap == null
+                    || limit == null
+                    || heap.occupiedBytes() + bytes < limit.unreservedLimitBytes()
+                    || heap.measureLiveBytes() + bytes < limit.unreservedLimitBytes();
+            if (hasRoom) {
+                reserve(moveId, bytes);
+            }
+            return hasRoom;
+        }
+    }
+
+    /** Reserves room for a move that has begun, unless it has a reservation. */
+    public void reserve(long moveId, long bytes) {
+        changeReservations(() -> reservations.putIfAbsent(moveId, bytes));
+    }
+
+    /** Reduces the reservation of a move by bytes that it has used. */
+    public void useReserved(long moveId, long bytes) {
+        changeReservations(() -> reservations.computeIfPresent(moveId, (id, left) -> Math.max(0, left - bytes)));
+    }
+
+    /** Ends the reservation of a move, if it has one. */
+    public void release(long moveId) {
+        changeReservations(() -> reservations.remove(moveId));
+    }
+
+    /** Returns the bytes that moves have reserved and not used yet. */
+    public long reservedBytes() {
+        synchronized (reservations) {
+            return reservations.values().stream().mapToLong(Long::longValue).sum();
+        }
+    }
+
+    private void changeReservations(Runnable change) {
+        synchronized (reservations) {
+            change.run();
+            if (limit != null) {
+                limit.setReserved(reservedBytes());
+            }
         }
     }
 
@@ -124,7 +168,8 @@ public final class HeapMonitor implements Extension {
     /** Returns the limit and the heap size in words, if this node has reached the limit. */
     Optional<String> reachedLimit() {
         return isFull && limit != null && heap != null
-                ? Optional.of(mebibytes(limit.limitBytes()) + " of a heap of " + mebibytes(heap.maxBytes()))
+                ? Optional.of(mebibytes(limit.limitBytes()) + " of a heap of " + mebibytes(heap.maxBytes())
+                        + (reservedBytes() > 0 ? ", with room reserved for a move" : ""))
                 : Optional.empty();
     }
 

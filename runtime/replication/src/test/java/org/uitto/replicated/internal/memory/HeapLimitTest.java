@@ -58,6 +58,16 @@ class HeapLimitTest {
     }
 
     @Test
+    void roomThatAMoveHasReservedCountsAsLive() {
+        limit.setReserved(300);
+        assertFalse(isReachedAt(390, 0));
+        assertTrue(isReachedAt(450, 0));
+
+        limit.setReserved(0);
+        assertFalse(isReachedAt(450, 0));
+    }
+
+    @Test
     void garbageNeverReachesTheLimit() {
         assertFalse(isReachedAt(100, 890));
         assertEquals(100, limit.estimatedBytes());

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -17,12 +18,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
+import org.slf4j.LoggerFactory;
 import org.uitto.Raft;
 import org.uitto.entity.internal.host.EntityCommands;
 import org.uitto.entity.internal.host.EntityInspector;
 import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.internal.routing.SharedLogSettings;
 import org.uitto.entity.internal.routing.ViewReader;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
@@ -37,6 +40,9 @@ import org.uitto.replicated.internal.part.TransactionScope;
  * Named after Pekko's class, so that programs migrate mostly by changing imports. Thread-safe.
  */
 public final class ClusterSharding implements Extension {
+    /** The time after its first entity type in which an application is expected to initialize the others. */
+    private static final Duration INITIALIZATION_TIME = Duration.ofSeconds(10);
+
     private static final Id ID = new Id();
     private static final int MAX_PAGE = 1_000;
 
@@ -47,6 +53,8 @@ public final class ClusterSharding implements Extension {
 
     /** The replicas of each hosted entity type, by type name. */
     private final Map<String, HostedEntityType<?>> hostedTypes = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean hasHosted = new AtomicBoolean();
 
     /** The groups of each entity type in use, by type name. */
     private final Map<String, EntityTypeRouter> groups = new ConcurrentHashMap<>();
@@ -103,6 +111,15 @@ public final class ClusterSharding implements Extension {
                         + classes.get(0).getName() + ": give one of them another name.");
             }
             hostedTypes.computeIfAbsent(key.name(), name -> type).start();
+            if (!hasHosted.getAndSet(true)) {
+                groupsOf(key)
+                        .node()
+                        .schedule(
+                                INITIALIZATION_TIME,
+                                () -> SharedLogSettings.unknownTypes(
+                                                system.settings().config(), hostedTypes.keySet())
+                                        .forEach(LoggerFactory.getLogger(ClusterSharding.class)::warn));
+            }
         }
         addType(inspector.info(raft.node().isPresent()));
         EntityTypeRouter router = groupsOf(key);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.LoggedLines;
 import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
@@ -110,6 +111,22 @@ class SharedLogTest {
         ClusterSharding.get(system).init(Purse.entity());
         ClusterSharding.get(system).init(Entity.of(KEPT, context -> new KeptPurse(context.getEntityId())));
         return system;
+    }
+
+    @Test
+    @Tag("thorough")
+    void aPlaceForAnUnknownTypeCausesAWarning() {
+        create("uitto.entities.shared-log-by-type { KeptPurse = none, Membr = main }", List.of("a"));
+        try (LoggedLines lines = new LoggedLines(ClusterSharding.class)) {
+            start("a", "");
+
+            Waiting.await().until(() -> lines.all().toString().contains("no entity type named Membr. Did you mean"));
+            assertEquals(
+                    1,
+                    lines.all().stream()
+                            .filter(line -> line.contains("shared-log-by-type"))
+                            .count());
+        }
     }
 
     private static void initMembers(ActorSystem<?> system) {

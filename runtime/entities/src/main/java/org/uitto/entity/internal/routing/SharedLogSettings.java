@@ -3,6 +3,8 @@ package org.uitto.entity.internal.routing;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +13,7 @@ import java.util.regex.Pattern;
 import org.apache.pekko.ConfigurationException;
 import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.internal.shared.SharedLog;
+import org.uitto.text.internal.NameSuggester;
 
 /** The settings that select the shared log of a new entity type. */
 public final class SharedLogSettings {
@@ -37,7 +40,7 @@ public final class SharedLogSettings {
         for (Map.Entry<String, ConfigValue> entry : config.getConfig(BY_TYPE).entrySet()) {
             String setting = BY_TYPE + "." + entry.getKey();
             Optional<String> own = parse(setting, entry.getValue());
-            if (String.join(".", ConfigUtil.splitPath(entry.getKey())).equals(type)) {
+            if (typeOf(entry).equals(type)) {
                 if (own.isPresent() && groupCount > 1) {
                     throw invalid(
                             setting,
@@ -49,6 +52,23 @@ public final class SharedLogSettings {
             }
         }
         return log;
+    }
+
+    /** Returns a warning for each entry of {@code shared-log-by-type} that names none of {@code types}. */
+    public static List<String> unknownTypes(Config config, Collection<String> types) {
+        return config.getConfig(BY_TYPE).entrySet().stream()
+                .filter(entry -> !types.contains(typeOf(entry)))
+                .map(entry -> BY_TYPE + "." + entry.getKey() + " ("
+                        + entry.getValue().origin().description()
+                        + ") has no effect so far: this node has initialized no entity type named " + typeOf(entry)
+                        + "."
+                        + NameSuggester.didYouMean(typeOf(entry), types))
+                .sorted()
+                .toList();
+    }
+
+    private static String typeOf(Map.Entry<String, ConfigValue> entry) {
+        return String.join(".", ConfigUtil.splitPath(entry.getKey()));
     }
 
     /**

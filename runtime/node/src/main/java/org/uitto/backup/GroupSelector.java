@@ -3,6 +3,7 @@ package org.uitto.backup;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,6 +24,7 @@ import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.GroupStatus;
 
 /** Decides by a census which groups a backup copies, and which it lacks. Blocks its thread. */
@@ -133,6 +135,14 @@ final class GroupSelector {
         // A node starts an empty group for a part until it learns of the log.
         census.parts().values().forEach(parts -> parts.forEach(part -> groups.remove(new GroupId(part))));
         Selection found = new Selection(new TreeSet<>(), new TreeMap<>(), census);
+        lostFirstGroups(census).forEach((first, part) -> {
+            groups.remove(first);
+            found.unavailable()
+                    .put(
+                            first,
+                            "No responding node has it, but it records the move that has created " + part
+                                    + ". Restore it, or retire the type.");
+        });
         for (GroupId group : groups) {
             GroupCondition condition = GroupCondition.of(census, group);
             String problem = switch (condition) {
@@ -154,6 +164,30 @@ final class GroupSelector {
             }
         }
         return found;
+    }
+
+    /** Returns the first groups without data of the types that a move has put into a log, each with such a part. */
+    private static Map<GroupId, GroupId> lostFirstGroups(Census census) {
+        if (Stream.concat(census.started().stream(), census.storedOnly().stream())
+                .anyMatch(log -> SharedLog.mayBeLog(log)
+                        && GroupCondition.hasData(census, log)
+                        && census.leaderOf(log).isEmpty())) {
+            return Map.of(); // That log may have the first group, and makes the backup partial.
+        }
+        Set<GroupId> parts = census.parts().values().stream()
+                .flatMap(List::stream)
+                .map(GroupId::new)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Map<GroupId, GroupId> lost = new TreeMap<>();
+        for (GroupId part : parts) {
+            GroupId first = SliceOwners.firstGroupOf(part);
+            if (!parts.contains(first)
+                    && !GroupCondition.hasData(census, first)
+                    && GroupCondition.of(census, first) != GroupCondition.LEADERLESS) {
+                lost.put(first, part);
+            }
+        }
+        return lost;
     }
 
     /** Asks the forgotten nodes only if all others lack the group. */

@@ -24,11 +24,13 @@ record MovedTypes(Map<String, Layout> layouts) {
     static MovedTypes read(Census census, Function<String, Layout> reader) {
         Set<String> parts =
                 census.parts().values().stream().flatMap(List::stream).collect(Collectors.toSet());
-        Set<String> types = Stream.concat(
-                        parts.stream(), census.started().stream().map(GroupId::value))
+        Set<GroupId> started = census.started();
+        Set<String> types = Stream.concat(parts.stream(), started.stream().map(GroupId::value))
                 .filter(name -> SliceOwners.typeOf(name)
                         .map(SliceOwners::firstGroupOf)
-                        .filter(first -> !first.equals(name) && (parts.contains(first) || parts.contains(name)))
+                        .filter(first -> !first.equals(name)
+                                && (parts.contains(first)
+                                        || (parts.contains(name) && started.contains(new GroupId(first)))))
                         .isPresent())
                 .flatMap(name -> SliceOwners.typeOf(name).stream())
                 .collect(Collectors.toSet());

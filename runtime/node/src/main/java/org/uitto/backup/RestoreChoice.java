@@ -101,11 +101,13 @@ public record RestoreChoice(
                     .toList();
             if (!first.equals(group)
                     && !copied.contains(first)
-                    && (backup.missing().contains(first) || !logs.isEmpty())) {
+                    && (backup.missing().contains(first)
+                            || !logs.isEmpty()
+                            || (!copied.contains(group) && !withParts.contains(first)))) {
                 throw new UnusableBackupException(
                         "The backup is partial: it has " + group + ", but not " + first
                                 + (logs.isEmpty() ? "" : " in " + String.join(" or ", logs))
-                                + ", which records the splits and moves of their type. The entities of that group, and of all groups that splits and moves have created, would start empty. Use another backup or \"recover\", or accept this with --allow-missing-first-group.");
+                                + ", which records the splits and moves of their type. The entities of that group, and of all groups that splits and moves have created, would be lost. Use another backup or \"recover\", or accept this with --allow-missing-first-group.");
             }
         }
     }

@@ -45,6 +45,11 @@ public final class SharedLogRecords extends LogJournalActor {
         }
     }
 
+    /** Returns the event that adds a log to the list, or removes it. */
+    public static String eventFor(GroupId log, boolean isListed) {
+        return isListed ? log.value() : REMOVED + log.value();
+    }
+
     /** Returns an actor that adds a log to the list, or removes it, and stops. */
     public static Props setListed(NodeId node, GroupId log, boolean isListed, CompletableFuture<Void> done) {
         Predicate<List<Object>> differs = events -> {
@@ -52,7 +57,7 @@ public final class SharedLogRecords extends LogJournalActor {
             events.forEach(each -> apply((String) each, logs));
             return logs.contains(log) != isListed;
         };
-        return props(listId(node), isListed ? log.value() : REMOVED + log.value(), differs, done);
+        return props(listId(node), eventFor(log, isListed), differs, done);
     }
 
     /** Returns an actor that adds the list to {@code logs}, and stops. It writes nothing, so it may run beside another one. */

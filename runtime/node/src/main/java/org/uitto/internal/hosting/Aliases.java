@@ -5,15 +5,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.shared.LogCommand;
 
 /** The group names that this process knows to be parts of shared logs. Only a retirement removes one. Thread-safe. */
 public final class Aliases {
     private final Map<GroupId, GroupId> logs = new ConcurrentHashMap<>();
+    private final Map<GroupId, GroupId> firstGroupsOfMoved = new ConcurrentSkipListMap<>();
     private final List<BiConsumer<GroupId, GroupId>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<GroupId>> removalListeners = new CopyOnWriteArrayList<>();
 
@@ -31,11 +34,22 @@ public final class Aliases {
         return logs.getOrDefault(group, group);
     }
 
+    /** Returns a part that a move of the type with this first group has created, if one is known. */
+    public Optional<GroupId> movedPartOf(GroupId first) {
+        return firstGroupsOfMoved.entrySet().stream()
+                .filter(part -> part.getValue().equals(first))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
     public void add(String part, String log) {
         add(new GroupId(part), new GroupId(log));
     }
 
     public void add(GroupId part, GroupId log) {
+        if (!logs.containsKey(part) && !SliceOwners.firstGroupOf(part).equals(part)) {
+            firstGroupsOfMoved.put(part, SliceOwners.firstGroupOf(part));
+        }
         if (logs.putIfAbsent(part, log) == null) {
             listeners.forEach(listener -> listener.accept(part, log));
         }
@@ -49,6 +63,7 @@ public final class Aliases {
 
     void remove(GroupId part, GroupId log) {
         if (logs.remove(part, log)) {
+            firstGroupsOfMoved.remove(part);
             removalListeners.forEach(listener -> listener.accept(part));
         }
     }

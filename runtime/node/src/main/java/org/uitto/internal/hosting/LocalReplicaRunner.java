@@ -97,8 +97,8 @@ public final class LocalReplicaRunner {
         this.factory = node.map(self -> new ReplicaFactory(
                 environment, admin, names, hosted, supervisor, events, proxies, placement, listener));
         this.services = node.map(self -> new NodeServices(environment, hosted, events, this::whileStopped));
-        this.retirement =
-                factory.map(replicas -> new RetirementAgent(environment, proxies.aliases(), replicas::prepareData));
+        this.retirement = factory.map(
+                replicas -> new RetirementAgent(environment, proxies.aliases(), placement, replicas::prepareData));
         retirement.ifPresent(agent -> environment.spawnService(agent.behavior(), RetirementMessage.ACTOR));
         this.storedGroups = factory.map(
                 replicas -> new StoredGroupDirectory(environment, node.orElseThrow(), hosted, replicas::prepareData));

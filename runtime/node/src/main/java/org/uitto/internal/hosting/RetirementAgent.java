@@ -29,6 +29,7 @@ final class RetirementAgent {
     private final NodeId self;
     private final Runnable prepareData;
     private final Aliases aliases;
+    private final TypeLocations placement;
     private final RetiredData data;
 
     // The fields below are guarded by this object's lock.
@@ -38,7 +39,8 @@ final class RetirementAgent {
     private final Map<GroupId, CompletableFuture<List<GroupId>>> deletions = new HashMap<>();
 
     /** @param prepareData opens the persistence plugins, unless a replica has done that */
-    RetirementAgent(NodeEnvironment environment, Aliases aliases, Runnable prepareData) {
+    RetirementAgent(NodeEnvironment environment, Aliases aliases, TypeLocations placement, Runnable prepareData) {
+        this.placement = placement;
         this.aliases = aliases;
         this.environment = environment;
         this.self = environment.settings().node().orElseThrow();
@@ -95,7 +97,20 @@ final class RetirementAgent {
         if (request.step() == Step.DELETE) {
             data.deleteLeftoverWorkingCopies();
         }
-        return executeUnlessStarted(request.name(), request.step());
+        GroupId name = request.name();
+        if (placement.runsLog(name) && request.step() == Step.LIST) {
+            return data.find(name);
+        } else if (placement.runsLog(name)) { // A node runs its logs whatever its release is.
+            return placement.giveUpLog(name).thenCompose(stopped -> {
+                onStopped(name);
+                return executeUnlessStarted(name, request.step());
+            });
+        }
+        return executeUnlessStarted(name, request.step());
+    }
+
+    private synchronized void onStopped(GroupId log) {
+        started.remove(log);
     }
 
     /** A step that changes data waits for the one that is still in progress. */

@@ -1,6 +1,7 @@
 package org.uitto.internal.hosting;
 
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.uitto.internal.census.NodeCensus;
 import org.uitto.log.GroupId;
 import org.uitto.node.Contact;
@@ -27,4 +28,10 @@ public interface TypeLocations {
 
     /** Returns why this node is not ready. A new type that waits for other nodes is no reason, because a rolling update must continue. */
     List<String> obstacles();
+
+    /** Returns whether this node runs {@code group} as a shared log. */
+    boolean runsLog(GroupId group);
+
+    /** Stops a shared log permanently, for its retirement. Fails if it has a type. */
+    CompletionStage<Void> giveUpLog(GroupId log);
 }

@@ -46,6 +46,7 @@ record PartRetirement(
     CompletionStage<Map<GroupId, PartNames>> catalogs(Census cluster) {
         List<GroupId> candidates = cluster.started().stream()
                 .filter(group -> SharedLog.mayBeLog(group)
+                        && !group.equals(name)
                         && cluster.leaderOf(group).orElseThrow().configuration().version() >= ProtocolVersion.SEVENTH)
                 .toList();
         return StageResults.byKey(candidates, log -> CatalogQuery.read(system, proxies.apply(log), timeout))
@@ -53,6 +54,27 @@ record PartRetirement(
                     Map<GroupId, PartNames> catalogs = new TreeMap<>();
                     replies.forEach((log, catalog) -> catalog.ifPresent(found -> catalogs.put(log, found)));
                     return catalogs;
+                });
+    }
+
+    /** Fails if what is retired runs, unless its leader confirms that it is a shared log without types. */
+    CompletionStage<?> requireEmptyLog(Census cluster) {
+        if (!cluster.started().contains(name)) {
+            return CompletableFuture.completedFuture(cluster);
+        }
+        boolean hasCatalog =
+                cluster.leaderOf(name).orElseThrow().configuration().version() >= ProtocolVersion.SEVENTH;
+        return (hasCatalog
+                        ? CatalogQuery.read(system, proxies.apply(name), timeout)
+                        : CompletableFuture.completedFuture(Optional.<PartNames>empty()))
+                .thenAccept(catalog -> {
+                    if (catalog.isEmpty()) {
+                        throw new IllegalStateException(
+                                "A node still hosts " + name + ". First deploy a release without it to all nodes.");
+                    } else if (!catalog.get().parts().isEmpty()) {
+                        throw new IllegalStateException(
+                                name + " has " + catalog.get().parts() + ". Retire the types of the log one by one.");
+                    }
                 });
     }
 

@@ -74,7 +74,8 @@ public record RetirementOperation(
     }
 
     private CompletionStage<Retirement> plan(Census cluster) {
-        return parts().requireRunningLogs(cluster)
+        return parts().requireEmptyLog(cluster)
+                .thenCompose(checked -> parts().requireRunningLogs(cluster))
                 .thenCompose(checked -> inNodes(cluster, Step.LIST))
                 .thenCompose(stored -> inGroups(cluster, false).thenApply(waiting -> new Retirement(stored, waiting)));
     }
@@ -145,9 +146,13 @@ public record RetirementOperation(
                         .status()
                         .filter(status -> !status.parts().isEmpty())
                         .isPresent()) {
-            return Optional.of("The node at " + node.address() + " runs the shared log " + name
-                    + ", as it does with any entity type. Retire the types of the log one by one.");
-        } else if (node.started().stream().map(SliceOwners::firstGroupOf).anyMatch(name::equals)
+            return Optional.of(
+                    "The node at " + node.address() + " runs the shared log " + name
+                            + ", as it does with any entity type. Retire the types of the log one by one, also those that have moved out of it: it keeps their earlier events.");
+        } else if ((!SharedLog.mayBeLog(name)
+                        && node.started().stream()
+                                .map(SliceOwners::firstGroupOf)
+                                .anyMatch(name::equals))
                 || runningParts(node).map(SliceOwners::firstGroupOf).anyMatch(name::equals)) {
             return Optional.of("The node at " + node.address() + " still hosts " + name
                     + ". First deploy a release without it to all nodes.");
@@ -173,7 +178,7 @@ public record RetirementOperation(
         return parts().catalogs(cluster).thenApply(catalogs -> {
             Map<GroupId, GroupId> peers = new TreeMap<>();
             cluster.started().stream()
-                    .filter(group -> !catalogs.containsKey(group))
+                    .filter(group -> !catalogs.containsKey(group) && !group.equals(name))
                     .forEach(group -> peers.put(group, group));
             for (NodeCensus node : cluster.responsive()) {
                 runningParts(node).forEach(part -> {

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -28,6 +30,7 @@ final class LocalSharedLogs {
     private final HostedType anyType;
     private final Map<GroupId, SharedLog> started = new ConcurrentSkipListMap<>();
     private final Set<GroupId> unlisted = new TreeSet<>();
+    private final Set<GroupId> retired = new TreeSet<>();
     private final org.apache.pekko.actor.ActorRef list;
 
     /** Null until the list is loaded. */
@@ -54,7 +57,7 @@ final class LocalSharedLogs {
         listed = logs;
         unlisted.removeAll(logs);
         unlisted.forEach(this::write); // The store may have restarted.
-        logs.forEach(this::start);
+        logs.stream().filter(log -> !retired.contains(log)).forEach(this::start);
     }
 
     private void write(GroupId log) {
@@ -84,6 +87,7 @@ final class LocalSharedLogs {
         return local != null && local.isRetired(part.value());
     }
 
+    /** For any thread. */
     boolean isStarted(GroupId log) {
         return started.containsKey(log);
     }
@@ -91,7 +95,10 @@ final class LocalSharedLogs {
     /** Starts the replica of a log, unless this process has. */
     SharedLog start(GroupId group) {
         SharedLog log = started.get(group);
-        if (log == null) {
+        if (retired.contains(group)) {
+            throw new IllegalStateException(
+                    group + " has been retired since this process started. Restart the node to use that name again.");
+        } else if (log == null) {
             log = new SharedLog(new SharedAddressing(anyType::addressingOf), catalog -> aliases.update(group, catalog));
 
             log.attach(
@@ -129,6 +136,21 @@ final class LocalSharedLogs {
                 var unused = hosting.stop(group);
             }
         }
+    }
+
+    /** Stops a log for its retirement, and takes it off the list. Fails if it has a type, or is about to get one. */
+    CompletionStage<Void> giveUp(GroupId group) {
+        SharedLog log = started.get(group);
+        if (log != null && log.hasTypes()) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException(group + " has an entity type, or is about to get one"));
+        }
+        retired.add(group);
+        unlisted.remove(group);
+        started.remove(group);
+        CompletableFuture<Void> isUnlisted = new CompletableFuture<>();
+        list.tell(new SharedLogList.Remove(group, isUnlisted), org.apache.pekko.actor.ActorRef.noSender());
+        return hosting.stop(group).thenCompose(stopped -> isUnlisted);
     }
 
     /** Runs a type in a log as soon as that has it. */

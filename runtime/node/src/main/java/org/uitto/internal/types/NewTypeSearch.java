@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.census.Census;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.CensusTaker;
@@ -25,7 +26,7 @@ import org.uitto.log.GroupId;
 /** Searches the cluster for the types that have a configured log, and adds those that no node has. Used by the actor of the {@link TypePlacement}. */
 final class NewTypeSearch {
     private static final Duration CENSUS_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration WARNING_DELAY = Duration.ofSeconds(15);
+    static final Duration WARNING_DELAY = Duration.ofSeconds(15);
 
     private final NodeEnvironment environment;
     private final TypePlacement placement;
@@ -61,6 +62,14 @@ final class NewTypeSearch {
     /** Returns for how long the search has delayed the start of a log; 0 for any other group. For any thread. */
     long startDelayNanos(GroupId group) {
         return startDelaysNanos.getOrDefault(group, 0L);
+    }
+
+    /** Returns why a type that has no first group must not get a new one; empty if it may. For any thread. */
+    Optional<String> lostFirstGroup(PlacedType placed) {
+        return aliases.movedPartOf(placed.group())
+                .map(part -> "the type was moved, and " + aliases.resolve(part) + " has it as " + part
+                        + ". But no node that replies has its first group, which records that move. Start a node that has "
+                        + placed.group() + ", or restore a backup. To give up the type's entities, retire it");
     }
 
     boolean hasSeenData(GroupId log) {
@@ -99,6 +108,12 @@ final class NewTypeSearch {
         Set<GroupId> existing = new TreeSet<>(placement.logs().listed());
         existing.addAll(remoteLogs.announced());
         seenLogs.stream().filter(found::mayHaveData).forEach(existing::add);
+        found.census()
+                .parts()
+                .forEach((log, parts) -> parts.stream()
+                        .map(GroupId::new)
+                        .filter(part -> !SliceOwners.firstGroupOf(part).equals(part))
+                        .forEach(part -> aliases.add(part, log)));
         List<PlacedType> ready = new ArrayList<>();
         for (PlacedType placed : asked) {
             found.logOf(placed.group()).ifPresent(log -> aliases.add(placed.group(), log));
@@ -115,6 +130,10 @@ final class NewTypeSearch {
                 obstacle = Optional.of(
                         "a node cannot tell whether it has a group of that name. Check the nodes' journals");
             }
+            if (obstacle.isEmpty() && !catalogs.ensureRead(placed.log(), placed.number)) {
+                obstacle = Optional.of("the leader of the log has not reported its types");
+            }
+            obstacle = obstacle.or(() -> lostFirstGroup(placed)); // A read may have ended meanwhile.
             obstacle.ifPresentOrElse(reason -> reportWaiting(placed, reason), () -> ready.add(placed));
         }
         // Only the leader continues, because the complete census is expensive in a large cluster.
@@ -141,7 +160,13 @@ final class NewTypeSearch {
     /** Takes this node's steps towards running a new type in its log, and returns what they wait for. */
     private Optional<String> prepare(PlacedType placed, PlacementCensus found, Set<GroupId> existing) {
         GroupId log = placed.log();
-        if (placement.logs().hasRetired(log, placed.group())) {
+        Optional<String> lost = lostFirstGroup(placed);
+        if (lost.isPresent()) {
+            placed.refusal = lost.get();
+            placement.logs().detach(placed.type, Optional.empty());
+            placed.isAttached = false;
+            return lost;
+        } else if (placement.logs().hasRetired(log, placed.group())) {
             placed.refusal = "it was retired from " + log
                     + ", which does not take a name twice. Rename the type, or give it another log or \"none\" in uitto.entities.shared-log-by-type";
             placement.logs().detach(placed.type, Optional.empty());
@@ -172,7 +197,7 @@ final class NewTypeSearch {
         return obstacle.or(() -> Optional.of("this node has only just started it"));
     }
 
-    /** The configured log needs no read, because it adds no type twice. */
+    /** The configured log is read last, when it has a leader. */
     private Optional<String> unread(PlacedType placed, Set<GroupId> existing) {
         List<GroupId> others =
                 existing.stream().filter(log -> !log.equals(placed.log())).toList();

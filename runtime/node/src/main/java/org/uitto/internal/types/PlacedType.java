@@ -31,6 +31,7 @@ final class PlacedType {
     volatile @Nullable String refusal;
 
     String warning = "";
+    volatile boolean hasWarnedOfLoss;
 
     PlacedType(HostedType type, int number, long sinceNanos) {
         this.type = type;

@@ -3,6 +3,7 @@ package org.uitto.internal.types;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -20,6 +21,10 @@ import org.uitto.log.store.internal.SharedLogRecords;
 final class SharedLogList extends LogJournalActor {
     /** Requests that the list have a log. */
     record Add(GroupId log) implements NoSerializationVerificationNeeded, DeadLetterSuppression {}
+
+    /** Requests that the list lack a log. */
+    record Remove(GroupId log, CompletableFuture<Void> done)
+            implements NoSerializationVerificationNeeded, DeadLetterSuppression {}
 
     private final NodeId node;
     private final Consumer<Set<GroupId>> onStored;
@@ -57,7 +62,18 @@ final class SharedLogList extends LogJournalActor {
 
     @Override
     public Receive createReceive() {
-        return receiveBuilder().match(Add.class, this::write).build();
+        return receiveBuilder()
+                .match(Add.class, this::write)
+                .match(Remove.class, this::remove)
+                .build();
+    }
+
+    private void remove(Remove request) {
+        persist(SharedLogRecords.eventFor(request.log(), false), done -> {
+            logs.remove(request.log());
+            report();
+            request.done().complete(null);
+        });
     }
 
     private void write(Add request) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -205,13 +206,29 @@ public final class TypePlacement implements TypeLocations {
     @Override
     public boolean holdsBootstrap(GroupId group) {
         PlacedType placed = types.get(group);
-        return placed != null && (placed.phase != Phase.OWN || !catalogs.isAbsentFrom(remoteLogs.announced(), placed));
+        return placed != null
+                && (placed.phase != Phase.OWN
+                        || !catalogs.isAbsentFrom(remoteLogs.announced(), placed)
+                        || holdsMovedType(placed));
+    }
+
+    /** Only a replica that has no data asks, so the first group may be lost. It may also have yet to get a leader's log. */
+    private boolean holdsMovedType(PlacedType placed) {
+        Optional<String> reason = search.lostFirstGroup(placed);
+        if (reason.isPresent()
+                && environment.nanoTime() - placed.sinceNanos >= NewTypeSearch.WARNING_DELAY.toNanos()
+                && !placed.hasWarnedOfLoss) {
+            placed.hasWarnedOfLoss = true;
+            environment.log().warn("{} does not bootstrap: {}.", placed.group(), reason.get());
+        }
+        return reason.isPresent();
     }
 
     @Override
     public boolean mayShare(NodeCensus node, GroupId group) {
         PlacedType placed = types.get(group);
-        return placed != null && !catalogs.isAbsentFrom(PlacementCensus.logsOn(node), placed);
+        return placed != null
+                && (!catalogs.isAbsentFrom(PlacementCensus.logsOn(node), placed) || holdsMovedType(placed));
     }
 
     @Override
@@ -231,6 +248,18 @@ public final class TypePlacement implements TypeLocations {
                 .map(placed -> placed.group() + ": "
                         + Objects.requireNonNullElse(placed.refusal, "the node is still looking for its data") + ".")
                 .toList();
+    }
+
+    @Override
+    public boolean runsLog(GroupId group) {
+        LocalSharedLogs local = logs;
+        return local != null && local.isStarted(group);
+    }
+
+    @Override
+    public CompletionStage<Void> giveUpLog(GroupId log) {
+        return CompletableFuture.supplyAsync(() -> logs().giveUp(log), this::execute)
+                .thenCompose(done -> done);
     }
 
     /** Does what needs no other node, and starts the next round of requests if it is due. */

@@ -11,6 +11,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.part.Transact;
 
 /**
  * One shared log on one node: the parts that the application runs in it, and the catalog that the node's replica has committed. It outlives restarts of that replica.
@@ -55,6 +56,12 @@ public final class SharedLog {
 
     public boolean isAttached(String part) {
         return types.containsKey(part);
+    }
+
+    /** Returns whether the log has a type of the application, or this node is ready to run one that it has not retired. */
+    public boolean hasTypes() {
+        return !catalog.names().isEmpty()
+                || types.keySet().stream().anyMatch(part -> !part.equals(Transact.KEYS_PART) && !isRetired(part));
     }
 
     /** Withdraws a part that the log does not have. */

@@ -60,6 +60,9 @@ final class NotebookCluster extends SimulatedCluster {
     /** Whether a node hosts the type from its next start on. */
     boolean hostsType = true;
 
+    /** Whether a node also hosts a second type from its next start on. A {@link #release} puts it into the log "main". */
+    boolean hostsNeighbor;
+
     /** The number of types that a node paces its polls for, from its next start on. */
     int typeCount = 1;
 
@@ -130,13 +133,25 @@ final class NotebookCluster extends SimulatedCluster {
             if (hostsType && !machine.equals(CLIENT)) {
                 type.host(typeCount);
             }
+            if (hostsNeighbor && !machine.equals(CLIENT)) {
+                new SimulatedEntityType<>(
+                                process.raft(),
+                                Entity.of(
+                                        EntityTypeKey.create(Notebook.Command.class, "Neighbor"),
+                                        context -> new Notebook(
+                                                context.getEntityId(),
+                                                Notebook.Fault.NONE,
+                                                process.system().ignoreRef())))
+                        .host();
+            }
         });
     }
 
     /** Gives the nodes another release at their next start. */
     void release(String name, List<NodeId> updated) {
-        var next = world().boot(SimulationConfig.of(
-                ConfigFactory.parseMap(Map.of("uitto.release", name)).withFallback(Notebook.REGISTRATIONS)));
+        var next = world().boot(SimulationConfig.of(ConfigFactory.parseMap(
+                        Map.of("uitto.release", name, "uitto.entities.shared-log-by-type.Neighbor", "main"))
+                .withFallback(Notebook.REGISTRATIONS)));
         updated.forEach(node -> update(node, next));
     }
 

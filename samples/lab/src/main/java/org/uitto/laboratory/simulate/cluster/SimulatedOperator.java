@@ -164,7 +164,7 @@ public final class SimulatedOperator {
     }
 
     /**
-     * Moves a shared type out of its log, or back into it, while nodes crash and a backup runs. No later action may split the type or undo the move: running clients keep the places that they have
+     * Moves a shared type out of its log, or back into it, while nodes crash or lose a disk, and a backup runs. No later action may split the type or undo the move: running clients keep the places that they have
      * learned.
      */
     public void moveType() {
@@ -190,6 +190,9 @@ public final class SimulatedOperator {
             clients.burstSoon(3);
             if (random.chance(0.3)) {
                 backUp();
+            } else if (left == 1 && members.size() >= 3 && random.chance(0.5)) {
+                nodes.count("MOVE TYPE: LOST DISK");
+                replaceDisks(some(members, 1));
             } else {
                 crashSome();
             }

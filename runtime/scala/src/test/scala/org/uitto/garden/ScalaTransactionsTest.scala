@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Assertions.{assertEquals, assertThrows}
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.io.TempDir
 import org.uitto.entity.records.{RecordBehavior, RecordCommand}
-import org.uitto.entity.scaladsl.{ClusterSharding, Entity, EntityContext, EntityTypeKey, Key, Transactions, View}
+import org.uitto.entity.scaladsl.{ClusterSharding, Entity, EntityContext, EntityTypeKey, Key, Procedure, Transaction, Transactions, View}
 import org.uitto.internal.testing.OneNode
 import org.uitto.kryo.KryoSerializable
 import org.uitto.reach.internal.PortAllocator
@@ -43,6 +43,18 @@ object Barn {
 
   val NoteKey: EntityTypeKey[RecordCommand[Note]] = RecordBehavior.typeKey[Note]("Note")
   val NotesByBarn = View[Note, org.apache.pekko.Done](NoteKey, "by-barn", 1)((_, note) => Some(View.row(Key(note.barn))))
+
+  final case class TakeStock(id: String, barn: String) extends Procedure[Int] {
+    def run(tx: Transaction): Int = {
+      val sacks = tx.read(tx.entityRefFor(TypeKey, barn))(Count(_))
+      tx.put(NoteKey, id, Note(barn, sacks))
+      sacks
+    }
+  }
+
+  final case class NotesOf(barn: String) extends Procedure[List[Note]] {
+    def run(tx: Transaction): List[Note] = tx.list[Note](tx.query(NotesByBarn).prefix(barn)).values.toList
+  }
 }
 
 class ScalaTransactionsTest {
@@ -73,6 +85,9 @@ class ScalaTransactionsTest {
 
       val notes = transactions.runAsync(_.list[Barn.Note](sharding.query(Barn.NotesByBarn).prefix("south")))(ExecutionContext.global)
       assertEquals(Map("1" -> Barn.Note("south", 3)), await(notes))
+
+      assertEquals(2, await(transactions.call(Barn.TakeStock("2", "north"))))
+      assertEquals(List(Barn.Note("north", 2)), await(transactions.read(Barn.NotesOf("north"))))
     } finally {
       system.terminate()
       await(system.whenTerminated)

@@ -28,7 +28,7 @@ record TransactionalCheck(ListableBeanFactory beans) implements SmartInitializin
         if (!found.isEmpty()) {
             LOG.warn(
                     "@Transactional has no effect on Uitto's records and entities, but is used by {}. Each write commits at once, and an exception does not undo it."
-                            + " Use the bean Transactions for these; see docs/guide/transactions.md.",
+                            + " Call a procedure with the bean BlockingTransactions for these; see docs/guide/transactions.md.",
                     found);
         }
     }

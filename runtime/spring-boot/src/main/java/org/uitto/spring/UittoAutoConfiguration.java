@@ -15,14 +15,15 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.transactions.BlockingTransactions;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.tracing.UittoTracing;
 
 /**
  * Starts an actor system from the properties {@code uitto.*} and {@code pekko.*}, and hosts each bean of type
- * {@link org.uitto.entity.Entity} or {@link org.uitto.ReplicatedActor} in it. Provides {@link ActorSystem}, {@link Raft}, {@link Transactions} and
- * {@link ClusterSharding} as beans. With {@code uitto.enabled=false}, it does nothing.
+ * {@link org.uitto.entity.Entity} or {@link org.uitto.ReplicatedActor} in it. Provides {@link ActorSystem}, {@link Raft}, {@link Transactions},
+ * {@link BlockingTransactions} and {@link ClusterSharding} as beans. With {@code uitto.enabled=false}, it does nothing.
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @Conditional(EnabledCondition.class)
@@ -53,6 +54,12 @@ public final class UittoAutoConfiguration {
     @ConditionalOnMissingBean
     Transactions uittoTransactions(UittoNode node) {
         return Transactions.of(node.system());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    BlockingTransactions uittoBlockingTransactions(UittoNode node) {
+        return Transactions.of(node.system()).blocking();
     }
 
     @Bean

@@ -17,6 +17,9 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.annotation.DirtiesContext;
+import org.uitto.entity.transactions.BlockingTransactions;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
 
 /** A web application on Spring Boot 3.5, whose production settings the annotation overrides. */
@@ -59,6 +62,7 @@ class StarterTest {
 
         assertEquals("uitto", context.getBean(ActorSystem.class).name());
         assertEquals("empty", context.getBean(Transactions.class).run(tx -> "empty"));
+        assertEquals("empty", context.getBean(BlockingTransactions.class).call(new Constant("empty")));
         assertFalse(Files.exists(Path.of("target/production")));
     }
 
@@ -100,5 +104,12 @@ class StarterTest {
                 .anyMatch(meter -> "entities-Counter".equals(meter.getId().getTag("group"))));
         await().until(() -> context.getBean(CounterApplication.class).spans.getFinishedSpanItems().stream()
                 .anyMatch(span -> span.getName().equals("uitto.handle")));
+    }
+
+    record Constant(String text) implements Procedure<String> {
+        @Override
+        public String run(Transaction tx) {
+            return text;
+        }
     }
 }

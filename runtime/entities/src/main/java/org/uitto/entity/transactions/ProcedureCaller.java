@@ -216,7 +216,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     private void runHere(@Nullable String reason) {
         client.node.system().dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> {
             try {
-                R value = new TransactionRun<>(client, key, deadline.remaining(), purpose(), this::runCopy).run();
+                R value = runOnThisThread();
                 report(reason);
                 result.complete(value);
             } catch (Throwable thrown) {
@@ -225,6 +225,10 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
                 ApplicationExceptionPolicy.contain(thrown);
             }
         });
+    }
+
+    R runOnThisThread() {
+        return new TransactionRun<>(client, key, deadline.remaining(), purpose(), this::runCopy).run();
     }
 
     @SuppressWarnings("unchecked") // It is a copy of the procedure.

@@ -133,6 +133,20 @@ final class TransactionClient implements Extension {
         }
     }
 
+    /** Like {@link #await}, but throws the exception of a procedure itself. */
+    <T> T awaitProcedure(CompletionStage<T> call, Duration timeout, boolean isRead) {
+        CompletionStage<Boolean> ended = call.handle((result, failure) -> true);
+        var unused = isRead ? awaitRead(ended, timeout) : await(ended, timeout);
+        try {
+            return call.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof ReplicationException own) {
+                throw own.withCaller();
+            }
+            throw e.getCause() instanceof RuntimeException thrown ? thrown : e;
+        }
+    }
+
     /** Like {@link #await}, for a request that changes nothing, and so has no unknown outcome. */
     <T> T awaitRead(CompletionStage<T> request, Duration timeout) {
         try {

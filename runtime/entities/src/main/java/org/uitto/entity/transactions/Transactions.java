@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
@@ -24,10 +25,7 @@ import org.uitto.replicated.internal.part.TransactionScope;
  * {@code thenSend} messages are committed together or not at all. Immutable and thread-safe; see {@code docs/guide/transactions.md}.
  *
  * <pre>{@code
- * CompletionStage<Balance> left = transactions.submit(tx -> {
- *     tx.write(bert, replyTo -> new Deposit(30, replyTo));
- *     return tx.write(anna, replyTo -> new Withdraw(30, replyTo));
- * });
+ * CompletionStage<Boolean> isAdded = transactions.call(new AddPet(id, pet));
  * }</pre>
  *
  * <p>A call fails with a {@link org.uitto.replicated.ReplicationException}, with what its function has thrown, or with an {@link IllegalStateException} for a wrong use.
@@ -109,6 +107,35 @@ public final class Transactions {
         }
     }
 
+    private static void requireNoReplicaThread() {
+        if (StateMachineContext.isOnReplicaThread()) {
+            throw new IllegalStateException(
+                    "A handler or a side effect cannot run a transaction, because its log handles nothing while it waits."
+                            + " Use thenSend, or run the transaction in the caller; see docs/guide/transactions.md.");
+        }
+    }
+
+    /** Returns the form whose procedures block until they have their result. */
+    public BlockingTransactions blocking() {
+        return new BlockingTransactions(this);
+    }
+
+    <R> R await(Supplier<CompletionStage<R>> request, boolean isRead) {
+        requireNotNested();
+        requireNoReplicaThread();
+        return client.awaitProcedure(request.get(), timeout, isRead);
+    }
+
+    /**
+     * Runs a procedure on this thread, as its caller does if the leader lacks it. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public <R> R callAsFallback(Procedure<R> procedure) {
+        return new ProcedureCaller<>(client, keyFor("call"), timeout, procedure, null).runOnThisThread();
+    }
+
     /**
      * Runs a procedure on the leader of its log, and commits its writes, without blocking. It takes one round trip and
      * has no conflicts. It sees everything that was acknowledged before the call, but is not ordered with other
@@ -168,11 +195,7 @@ public final class Transactions {
      */
     public <R> R run(Function<Transaction, R> function) {
         requireNotNested();
-        if (StateMachineContext.isOnReplicaThread()) {
-            throw new IllegalStateException(
-                    "A handler or a side effect cannot run a transaction, because its log handles nothing while it waits."
-                            + " Use thenSend, or run the transaction in the caller; see docs/guide/transactions.md.");
-        }
+        requireNoReplicaThread();
         return new TransactionRun<>(client, keyFor("run"), timeout, WriteSteps.Purpose.CLOSURE, function).run();
     }
 

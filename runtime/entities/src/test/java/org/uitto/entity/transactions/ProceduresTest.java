@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Key;
+import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.Sequence;
 import org.uitto.entity.transactions.Clinic.Owner;
 import org.uitto.entity.transactions.Clinic.Pet;
@@ -275,7 +276,7 @@ public class ProceduresTest {
         assertRefused("Use call", failureOf(transactions.read(new PutOwner("never", new Owner("never")))));
         assertRefused(
                 "is not a type of records",
-                failureAfterWrite(tx -> tx.get(org.uitto.entity.records.RecordBehavior.<Pet>typeKey("Account"), "a")));
+                failureAfterWrite(tx -> tx.get(RecordBehavior.<Pet>typeKey("Account"), "a")));
     }
 
     @Test

@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.{ActorRef, ActorSystem}
 import org.uitto.entity.{transactions => javadsl}
 import org.uitto.entity.records.RecordCommand
 import org.uitto.entity.transactions.Pending
+import org.uitto.replicated.Consistency
 import scala.collection.immutable.{SeqMap, VectorMap}
 import scala.concurrent.{blocking, ExecutionContext, Future}
 import scala.concurrent.duration.FiniteDuration
@@ -18,6 +19,12 @@ final class Transactions private (val asJava: javadsl.Transactions) {
   def withTimeout(limit: FiniteDuration): Transactions = new Transactions(asJava.withTimeout(limit.toJava))
 
   def withIdempotencyKey(key: String, fingerprint: String): Transactions = new Transactions(asJava.withIdempotencyKey(key, fingerprint))
+
+  /** Runs a procedure on the leader, and commits its writes. */
+  def call[R](procedure: Procedure[R]): Future[R] = asJava.call[R](procedure).asScala
+
+  /** Runs a procedure that writes nothing on the nearest replica. */
+  def read[R](procedure: Procedure[R], level: Consistency = Consistency.linearizable()): Future[R] = asJava.read[R](level, procedure).asScala
 
   /** Commits commands, without blocking. */
   def submit[Reply](function: Writes => Pending[Reply]): Future[Reply] = asJava.submit[Reply](tx => function(new Writes(tx))).asScala
@@ -34,6 +41,13 @@ object Transactions {
   def apply(system: ActorSystem[_]): Transactions = new Transactions(javadsl.Transactions.of(system))
 }
 
+/** The function of a transaction as a case class; see [[org.uitto.entity.transactions.Procedure]]. */
+trait Procedure[R] extends javadsl.Procedure[R] {
+  def run(tx: Transaction): R
+
+  final override def run(tx: javadsl.Transaction): R = run(new Transaction(tx))
+}
+
 /** Collects the writes of a transaction; see [[org.uitto.entity.transactions.Writes]]. */
 sealed class Writes private[scaladsl] (writes: javadsl.Writes) {
   def write[Command, Reply](entity: EntityRef[Command])(command: ActorRef[Reply] => Command): Pending[Reply] =
@@ -44,8 +58,12 @@ sealed class Writes private[scaladsl] (writes: javadsl.Writes) {
   def create[T](typeKey: EntityTypeKey[RecordCommand[T]], id: String, value: T): Pending[Done] = writes.create(typeKey, id, value)
 }
 
-/** One attempt of `Transactions.run`; see [[org.uitto.entity.transactions.Transaction]]. */
+/** The reads and writes of a procedure, or of one attempt of `Transactions.run`; see [[org.uitto.entity.transactions.Transaction]]. */
 final class Transaction private[scaladsl] (val asJava: javadsl.Transaction) extends Writes(asJava) {
+  def entityRefFor[Command](typeKey: EntityTypeKey[Command], id: String): EntityRef[Command] = asJava.entityRefFor(typeKey, id)
+
+  def query[Value](view: org.uitto.entity.View[_, Value]): ViewQuery[Value] = new ViewQuery(asJava.query(view))
+
   def read[Command, Reply](entity: EntityRef[Command])(command: ActorRef[Reply] => Command): Reply =
     asJava.read[Command, Reply](EntityRefOps[Command](entity).asJava, command(_))
 

@@ -28,6 +28,7 @@ import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
 import org.uitto.entity.records.Sequence;
+import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.replicated.IdempotentRef;
@@ -41,6 +42,7 @@ import org.uitto.testkit.internal.cluster.RunPlan;
 
 /** One run of an {@link EntityTestKit}, as its script sees it. Virtual time passes only in the methods that wait. Not thread-safe. */
 public final class EntityRun {
+    private static final double FALLBACK_CHANCE = 0.2;
     private static final Duration FAULTS_DURATION = Duration.ofMinutes(1);
 
     /** The planned faults are repeated at this interval, which leaves time to recover. */
@@ -103,13 +105,27 @@ public final class EntityRun {
         return transactions;
     }
 
-    /** Runs a transaction with an idempotency key, and retries it until it has a result or is rejected. */
+    /**
+     * Calls a procedure with an idempotency key, and retries it until it has a result or is rejected. The client runs
+     * some calls itself, as during a rolling update.
+     */
+    public <R> R call(Procedure<R> procedure) {
+        return withKey(keyed -> random.chance(FALLBACK_CHANCE)
+                ? keyed.callAsFallback(procedure)
+                : keyed.blocking().call(procedure));
+    }
+
+    /** Like {@link #call}, for the function of {@link Transactions#run}. */
     public <R> R transact(Function<Transaction, R> function) {
+        return withKey(keyed -> keyed.run(function));
+    }
+
+    private <R> R withKey(Function<Transactions, R> transaction) {
         Transactions keyed = transactions().withIdempotencyKey("simulated-" + ++commandCount, "transaction");
         long endNanos = world.nowNanos() + LIMIT.toNanos();
         while (true) {
             try {
-                return keyed.run(function);
+                return transaction.apply(keyed);
             } catch (ReplicationException failure) {
                 if (!isTransient(failure) || world.nowNanos() > endNanos) {
                     throw failure;

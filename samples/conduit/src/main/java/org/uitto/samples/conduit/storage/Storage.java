@@ -18,10 +18,11 @@ import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.BlockingRecords;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.Records;
+import org.uitto.entity.transactions.BlockingTransactions;
+import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
-import org.uitto.entity.transactions.Transactions;
 
-/** The three types of records, the queries of the list pages, and the transactions that keep each comment with its article. */
+/** The three types of records, the queries of the list pages, and the procedures that keep each comment with its article. */
 @Component
 public final class Storage {
     /** Some articles, and the number of all that match. */
@@ -33,10 +34,10 @@ public final class Storage {
     public final BlockingRecords<User> users;
     public final BlockingRecords<Article> articles;
     public final BlockingRecords<Comment> comments;
-    private final Transactions transactions;
+    private final BlockingTransactions transactions;
 
-    Storage(ActorSystem<?> system) {
-        transactions = Transactions.of(system);
+    Storage(ActorSystem<?> system, BlockingTransactions transactions) {
+        this.transactions = transactions;
         users = Records.of(system, User.KEY).blocking();
         articles = Records.of(system, Article.KEY).blocking();
         comments = Records.of(system, Comment.KEY).blocking();
@@ -91,23 +92,29 @@ public final class Storage {
 
     /** Returns the new comment, or nothing if the article has been deleted. */
     public Optional<Comment> addComment(String articleId, String authorId, String body) {
-        return transactions.run(tx -> {
+        return transactions.call(new AddComment(
+                articleId, authorId, body, ThreadLocalRandom.current().nextInt()));
+    }
+
+    /** @param random selects its number. The API has integers as ids, so that may be taken */
+    record AddComment(String articleId, String authorId, String body, int random)
+            implements Procedure<Optional<Comment>> {
+        @Override
+        public Optional<Comment> run(Transaction tx) {
             if (tx.get(Article.KEY, articleId).isEmpty()) {
                 return Optional.empty();
             }
-            Comment comment = new Comment(articleId, freeNumber(tx, articleId), authorId, Instant.now(), body);
+            Comment comment = new Comment(articleId, freeNumber(tx), authorId, Instant.now(), body);
             tx.create(Comment.KEY, Comment.idOf(articleId, comment.number()), comment);
             return Optional.of(comment);
-        });
-    }
+        }
 
-    /** The API has integers as ids, so two random ones may be equal. */
-    private static int freeNumber(Transaction tx, String articleId) {
-        while (true) {
-            int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-            if (tx.get(Comment.KEY, Comment.idOf(articleId, number)).isEmpty()) {
-                return number;
+        private int freeNumber(Transaction tx) {
+            int number = 1 + Math.floorMod(random, Integer.MAX_VALUE);
+            while (tx.get(Comment.KEY, Comment.idOf(articleId, number)).isPresent()) {
+                number = 1 + number % Integer.MAX_VALUE;
             }
+            return number;
         }
     }
 
@@ -118,17 +125,23 @@ public final class Storage {
     public void deleteArticle(String id) {
         boolean isDone;
         do {
-            isDone = transactions.run(tx -> {
-                Set<String> ids = tx.list(comments.query(Comment.BY_ARTICLE).prefix(id), COMMENTS_PER_DELETE)
-                        .keySet();
-                ids.forEach(comment -> tx.delete(Comment.KEY, comment));
-                boolean isLast = ids.size() < COMMENTS_PER_DELETE;
-                if (isLast) {
-                    tx.delete(Article.KEY, id);
-                }
-                return isLast;
-            });
+            isDone = transactions.call(new DeleteArticle(id));
         } while (!isDone);
+    }
+
+    /** Deletes some comments, and returns whether it has deleted the article with the last of them. */
+    record DeleteArticle(String id) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            Set<String> ids = tx.list(tx.query(Comment.BY_ARTICLE).prefix(id), COMMENTS_PER_DELETE)
+                    .keySet();
+            ids.forEach(comment -> tx.delete(Comment.KEY, comment));
+            boolean isLast = ids.size() < COMMENTS_PER_DELETE;
+            if (isLast) {
+                tx.delete(Article.KEY, id);
+            }
+            return isLast;
+        }
     }
 
     private Page page(ViewQuery<?> query, int offset, int limit) {

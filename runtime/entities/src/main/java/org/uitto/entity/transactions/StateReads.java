@@ -29,6 +29,7 @@ import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.InvalidArgumentException;
+import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -147,8 +148,8 @@ final class StateReads implements Reads {
         try {
             return record == null ? Optional.empty() : Optional.of(record.state(client.kryo));
         } catch (KryoSerializationException e) {
-            throw source.reject(Rejection.of("The procedure had no effect, because the record "
-                    + TransactionStep.describe(type, id) + " cannot be read: " + e.getMessage()));
+            throw source.fail(new RejectionException(Rejection.of("The procedure had no effect, because the record "
+                    + TransactionStep.describe(type, id) + " cannot be read: " + e.getMessage())));
         }
     }
 
@@ -194,7 +195,8 @@ final class StateReads implements Reads {
                 unique.typeKey(),
                 new UniqueCommand.Lookup<>(unique.name(), unique.version(), key.toBytes(), client.noReplyTo()));
         if (!owner.delay().isEmpty()) {
-            throw source.reject(new Rejection(ErrorCode.VIEW_BUILDING, owner.delay())); // The caller retries that.
+            throw source.fail(new RejectionException(
+                    new Rejection(ErrorCode.VIEW_BUILDING, owner.delay()))); // The caller retries that.
         }
         return Optional.of(owner.entityId()).filter(id -> !id.isEmpty());
     }

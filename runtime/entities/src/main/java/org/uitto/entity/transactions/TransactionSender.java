@@ -39,7 +39,6 @@ import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
-import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.text.internal.Durations;
 
 /**
@@ -267,13 +266,14 @@ final class TransactionSender {
             return; // Its caller was interrupted. The mark may be that of a later call, and would pass its fence.
         }
         Consistency level = request.header.level();
-        AskPattern.<Object, TransactionOutcome>ask(
-                        node.ref(log),
-                        replyTo -> level == null
-                                ? request.header.request(steps, mark, replyTo)
-                                : new ReadOnlyRequest(level, request.header.request(steps, mark, replyTo)),
-                        request.timeout,
-                        node.system().scheduler())
+        Function<ActorRef<TransactionOutcome>, Object> message = replyTo -> request.header.request(steps, mark, replyTo);
+        (level == null
+                        ? AskPattern.<Object, TransactionOutcome>ask(
+                                node.ref(log),
+                                message::apply,
+                                request.timeout,
+                                node.system().scheduler())
+                        : node.readLog(log, level, message, request.timeout))
                 .whenCompleteAsync(
                         (outcome, failure) -> {
                             Duration remaining = request.timeout.minusNanos(node.nanoTime() - startNanos);

@@ -83,6 +83,12 @@ public class EntityNode {
                 raft.get().<EntityCommand<?>, T>read(group, consistency, command, timeout));
     }
 
+    /** Sends a read to a shared log itself, and not to one of its parts. */
+    public <T> CompletionStage<T> readLog(
+            String log, Consistency consistency, Function<ActorRef<T>, Object> request, Duration timeout) {
+        return raft.get().read(log, consistency, request, timeout);
+    }
+
     /** Like {@link #read}, but completes on the callback dispatcher. */
     public <T> CompletionStage<T> query(
             String group, Consistency consistency, Function<ActorRef<T>, EntityCommand<?>> command, Duration timeout) {

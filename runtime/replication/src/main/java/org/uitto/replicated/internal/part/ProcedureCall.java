@@ -5,7 +5,6 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * A procedure on its way to a replica of a shared log; see {@code docs/internals/mechanisms/procedures.md}. Needs
@@ -68,8 +67,8 @@ public interface ProcedureCall {
         /** Precedes a query of rows that are on disk. */
         void beforeStoredQuery();
 
-        /** Ends the expansion, and rejects the call. */
-        Interruption reject(Rejection reason);
+        /** Ends the expansion, and fails the call as a command whose handler has thrown {@code cause}. */
+        Interruption fail(RuntimeException cause);
     }
 
     /** Ends a run of a procedure. It is no exception, so that the usual catch clauses let it pass. */

@@ -281,11 +281,6 @@ final class ProcedureHandler implements CallHandler<SharedState> {
             return new ProcedureCall.Interruption();
         }
 
-        private ProcedureCall.Interruption fail(RuntimeException cause) {
-            failure = cause;
-            return new ProcedureCall.Interruption();
-        }
-
         private void requireRunning() {
             if (interruption != null || failure != null) {
                 throw new ProcedureCall.Interruption();
@@ -336,9 +331,10 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         }
 
         @Override
-        public ProcedureCall.Interruption reject(Rejection reason) {
+        public ProcedureCall.Interruption fail(RuntimeException cause) {
             requireRunning();
-            return fail(new RejectionException(reason));
+            failure = cause;
+            return new ProcedureCall.Interruption();
         }
     }
 }

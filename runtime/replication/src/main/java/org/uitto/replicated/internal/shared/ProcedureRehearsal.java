@@ -5,7 +5,6 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
-import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * Runs a procedure on a reader thread of the disk store, only to find out what it reads. The store may be newer than
@@ -86,7 +85,7 @@ final class ProcedureRehearsal implements ProcedureCall.Source {
     }
 
     @Override
-    public ProcedureCall.Interruption reject(Rejection reason) {
+    public ProcedureCall.Interruption fail(RuntimeException cause) {
         return new ProcedureCall.Interruption();
     }
 }

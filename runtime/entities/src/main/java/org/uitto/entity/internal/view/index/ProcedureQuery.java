@@ -14,6 +14,7 @@ import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
@@ -57,10 +58,10 @@ public final class ProcedureQuery<Value> {
                 return new ProcedureQuery<Value>(source, ViewIndex.of(last), each, range, limit).run(table, last);
             }
         }
-        throw source.reject(new Rejection(
+        throw source.fail(new RejectionException(new Rejection(
                 ErrorCode.VIEW_UNAVAILABLE,
                 "The procedure had no effect, because its replica does not have " + view
-                        + ". Pass it to Entity.withViews on each node."));
+                        + ". Pass it to Entity.withViews on each node.")));
     }
 
     private List<ViewRow<Value>> run(EntityTable table, RecordChange last) {
@@ -74,7 +75,7 @@ public final class ProcedureQuery<Value> {
         }
         Rejection refusal = index.refusalOf(view, request);
         if (refusal != null) {
-            throw source.reject(refusal);
+            throw source.fail(new RejectionException(refusal));
         } else if (store == null) {
             return scan(new RowSource(index.key, table.rangeOrAll(), index.uncommitted.after(last), true, null, null));
         }
@@ -89,7 +90,7 @@ public final class ProcedureQuery<Value> {
         boolean mayHaveFailures = view.mayHaveFailures() || index.uncommitted.mayHaveFailures();
         Object result = index.scan(view, rows, request, mayHaveFailures);
         if (!(result instanceof ViewReply reply)) {
-            throw source.reject((Rejection) result);
+            throw source.fail(new RejectionException((Rejection) result));
         }
         List<ViewRow<Value>> found = new ArrayList<>();
         for (ViewReply.Row row :
@@ -104,8 +105,8 @@ public final class ProcedureQuery<Value> {
         try {
             return (Value) row.value().value(index.functions.codec());
         } catch (KryoSerializationException e) {
-            throw source.reject(Rejection.of("The procedure had no effect, because a value of " + view.view
-                    + " cannot be read: " + e.getMessage()));
+            throw source.fail(new RejectionException(Rejection.of("The procedure had no effect, because a value of "
+                    + view.view + " cannot be read: " + e.getMessage())));
         }
     }
 }

@@ -4,6 +4,7 @@ import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -103,26 +104,33 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     }
 
     private void send() {
+        if (result.isDone()) {
+            return; // It was cancelled. A request from now on could pass the fence of a later call.
+        }
         List<TransactionStep> steps = new ArrayList<>(types.size());
         OpenPart<Object> unsent = new OpenPart<>(client.noReplyTo());
         for (EntityTypeKey<?> type : types) {
             steps.add(client.step(type, unsent));
         }
-        client.sender
-                .send(steps, level == null ? Transact.Mode.COMMIT : Transact.Mode.READ, this, deadline.remaining())
-                .whenCompleteAsync(
-                        (outcome, failure) -> {
-                            try {
-                                if (failure == null) {
-                                    onOutcome(outcome);
-                                } else {
-                                    onFailure(StageFailures.causeOf(failure));
-                                }
-                            } catch (RuntimeException e) {
-                                result.completeExceptionally(e);
-                            }
-                        },
-                        client.callbacks);
+        CompletionStage<TransactionOutcome> sent = client.sender.send(
+                steps, level == null ? Transact.Mode.COMMIT : Transact.Mode.READ, this, deadline.remaining());
+        if (key.isPresent()) {
+            var unused = result.whenComplete(
+                    (value, failure) -> sent.toCompletableFuture().cancel(false));
+        }
+        sent.whenCompleteAsync(
+                (outcome, failure) -> {
+                    try {
+                        if (failure == null) {
+                            onOutcome(outcome);
+                        } else {
+                            onFailure(StageFailures.causeOf(failure));
+                        }
+                    } catch (RuntimeException e) {
+                        result.completeExceptionally(e);
+                    }
+                },
+                client.callbacks);
     }
 
     @Override
@@ -243,6 +251,9 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
                     e);
         }
         R value = copy.run(tx);
+        if (result.isDone()) {
+            throw new CancellationException();
+        }
         var unused = TransactionKey.encode(value, client.results); // A replica would refuse an unserializable result.
         return value;
     }

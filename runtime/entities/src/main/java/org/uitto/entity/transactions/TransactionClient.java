@@ -136,14 +136,16 @@ final class TransactionClient implements Extension {
     /** Like {@link #await}, but throws the exception of a procedure itself. */
     <T> T awaitProcedure(CompletionStage<T> call, Duration timeout, boolean isRead) {
         CompletionStage<Boolean> ended = call.handle((result, failure) -> true);
-        var unused = isRead ? awaitRead(ended, timeout) : await(ended, timeout);
         try {
+            var unused = isRead ? awaitRead(ended, timeout) : await(ended, timeout);
             return call.toCompletableFuture().join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof ReplicationException own) {
                 throw own.withCaller();
             }
             throw e.getCause() instanceof RuntimeException thrown ? thrown : e;
+        } finally {
+            call.toCompletableFuture().cancel(false); // After an interrupt, it sends nothing more.
         }
     }
 

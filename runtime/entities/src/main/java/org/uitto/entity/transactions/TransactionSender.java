@@ -266,7 +266,8 @@ final class TransactionSender {
             return; // Its caller was interrupted. The mark may be that of a later call, and would pass its fence.
         }
         Consistency level = request.header.level();
-        Function<ActorRef<TransactionOutcome>, Object> message = replyTo -> request.header.request(steps, mark, replyTo);
+        Function<ActorRef<TransactionOutcome>, Object> message =
+                replyTo -> request.header.request(steps, mark, replyTo);
         (level == null
                         ? AskPattern.<Object, TransactionOutcome>ask(
                                 node.ref(log),

@@ -36,6 +36,7 @@
     <module>runtime/spring-boot</module>
     <module>runtime/server</module>
     <module>runtime/cli</module>
+    <module>runtime/sql</module>
     <module>samples/redis</module>
     <module>samples/etcd</module>
     <module>samples/examples</module>
@@ -53,6 +54,7 @@
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
     <kryo.version>5.6.2</kryo.version>
+    <duckdb.version>2.0.0.1</duckdb.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <jspecify.version>1.0.1</jspecify.version>

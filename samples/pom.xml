@@ -90,6 +90,13 @@
       <scope>runtime</scope>
     </dependency>
 
+    <!-- For the console's SQL page. The runnable jar does not include it. -->
+    <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-sql</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The browser tests drive Debian's Chromium. -->
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>

@@ -30,6 +30,7 @@
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-entities</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-rocksdb</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.uitto</groupId><artifactId>uitto-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-scala_2.13</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.uitto</groupId><artifactId>uitto-spring-boot-starter</artifactId><version>${project.version}</version></dependency>

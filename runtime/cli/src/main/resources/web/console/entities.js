@@ -5,6 +5,7 @@ import {
   card, className, duration, element, empty, entityTable, error, form, heading, later, link, muted, number, pager, plural, table, typeLink,
 } from './elements.js';
 import {fieldsOf, parse, tree, valuesOf} from './json.js';
+import {sqlLink} from './sql.js';
 import {viewLink} from './views.js';
 
 const type = parameters.get('type') ?? '';
@@ -21,12 +22,14 @@ function placeOf(name, groups) {
   return element('span.place', log?.name ?? plural(groups.filter(group => group.type === name && !group.is_former).length, 'group'));
 }
 
+const viewsOf = (name, {views}) => [...new Set(views.filter(view => view.type === name).map(view => view.name))].map(view => viewLink(name, view));
+
 export function typesPage() {
   return [heading('Entities'), card(null, later(Promise.all([get('types'), get('status')]), ([{types}, {cluster}]) => types.length === 0
     ? empty('The nodes that respond run no entity types. An application adds them with ClusterSharding.init.')
     : table(['Type', '#Entities', 'Stored in', 'Views', 'Go to an id'], types.map(({name, count, error: reason}) => [
       element('strong', typeLink(name)), reason ? error(reason) : number(count), placeOf(name, cluster.groups),
-      [...new Set(cluster.views.filter(view => view.type === name).map(view => view.name))].map((view, index) => [index > 0 && ', ', viewLink(name, view)]),
+      viewsOf(name, cluster).map((view, index) => [index > 0 && ', ', view]),
       goToId(name)]))))];
 }
 
@@ -44,11 +47,13 @@ export function idsPage() {
   return [
     heading(type, link('/types', 'Entities')),
     card(null, goToId(type),
+      later(get('status'), ({cluster}) => element('p.searches', muted('Search or sort with '),
+        viewsOf(type, cluster).map(view => [muted('the view '), view, muted(', or ')]), sqlLink(type, 'SQL'), muted('.'))),
       later(get('status'), ({cluster}) => cluster.unique.filter(([owner]) => owner === type).map(([, name]) => goToKey(name, name === unique ? key : []))),
       later(page, ({ids, previews, next, hint}) => [
         ids.length === 0 ? empty(unique ? `No entity has this key. ${hint}` : 'No entities.') : [
           entityTable(type, [], ids.map(each => [each]), previews, 4),
-          !unique && muted('Ids are ordered by their hash. To search or sort, use a view.')],
+          !unique && muted('Ids are ordered by their hash.')],
         pager('after', next)])),
     card('Commands', unique && command('Print this id', ['unique', type, unique, ...key]),
       command('List all ids', ['ids', type]), command('Export all states', ['export', type])),

@@ -5,6 +5,7 @@ import {duration, element, empty, error, heading, muted, stored} from './element
 import {entityPage, idsPage, typesPage} from './entities.js';
 import {messagesPage} from './messages.js';
 import {overviewPage, verdictOf} from './overview.js';
+import {sqlPage} from './sql.js';
 import {queryPage, viewsPage} from './views.js';
 
 const POLL_MILLIS = 2000;
@@ -18,6 +19,7 @@ const page = {
   '/entity': {section: '/types', render: entityPage},
   '/views': {section: '/views', render: viewsPage, isLive: true},
   '/query': {section: '/views', render: queryPage},
+  '/sql': {section: '/sql', render: sqlPage, showsOwnAge: true},
   '/messages': {section: '/messages', render: messagesPage},
 }[location.pathname] ?? {section: '/', render: overviewPage, isLive: true};
 
@@ -70,7 +72,7 @@ function showFreshness() {
   main.classList.toggle('stale', isStale);
   showPlace();
   const millis = Date.now() - (page.isLive ? sampledAt : readAt);
-  age.textContent = millis >= 0 ? `${millis > STALE_DATA_MILLIS ? 'May be stale: read' : 'Read'} ${duration(millis)} ago` : '';
+  age.textContent = millis >= 0 && !page.showsOwnAge ? `${millis > STALE_DATA_MILLIS ? 'May be stale: read' : 'Read'} ${duration(millis)} ago` : '';
 }
 
 async function poll() {
@@ -91,7 +93,7 @@ document.querySelector(`header nav a[href="${page.section}"]`).setAttribute('ari
 refresh.addEventListener('click', read);
 addEventListener('keydown', event => {
   const field = main.querySelector('.field');
-  if (event.key === '/' && field && !event.target.matches('input')) {
+  if (event.key === '/' && field && !event.target.matches('input, textarea')) {
     event.preventDefault();
     field.focus();
   }

@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
@@ -13,6 +14,7 @@ import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.rebuild.HistoryPosition;
 import org.uitto.entity.internal.rebuild.RebuildClient;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.unique.UniqueClient;
 
 /**
@@ -40,6 +42,16 @@ public final class EntityInspection {
     @InternalApi
     public static EntityExport exportOf(ActorSystem<?> system, EntityTypeKey<?> typeKey) {
         return new EntityExport(ClusterSharding.get(system).groupsOf(typeKey), typeKey);
+    }
+
+    /**
+     * Returns the scans of some types from held states. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public static EntityScan scanOf(ActorSystem<?> system, List<EntityTypeKey<?>> typeKeys) {
+        return new EntityScan(ClusterSharding.get(system)::groupsOf, typeKeys);
     }
 
     /**

@@ -4,6 +4,8 @@ import org.uitto.entity.internal.rebuild.HistoryPosition;
 import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.scan.Column;
+import org.uitto.entity.internal.scan.ScanMessage;
 import org.uitto.entity.internal.storage.CheckpointedEntities;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
@@ -15,6 +17,7 @@ import org.uitto.entity.internal.timers.RepeatedFiring;
 import org.uitto.entity.internal.transaction.RangeCommand;
 import org.uitto.entity.internal.unique.UniqueCommand;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
+import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoRegistrar;
@@ -118,6 +121,15 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(RebuildCommand.Rows.class, 894);
         registrations.register(RebuildCommand.Repair.class, 895);
         registrations.register(RebuildCommand.RepairReply.class, 896);
+        registrations.register(ScanMessage.Open.class, 970);
+        registrations.register(ScanMessage.Opened.class, 971);
+        registrations.register(ScanMessage.Selection.class, 972);
+        registrations.register(ScanMessage.Format.class, 973);
+        registrations.register(ScanMessage.Fetch.class, 974);
+        registrations.register(ScanMessage.Chunk.class, 975);
+        registrations.register(ScanMessage.End.class, 976);
+        registrations.register(ViewRange.class, 977);
+        registrations.register(Column.class, 978);
         registrations.register(
                 entityRefClass(),
                 499,

@@ -20,6 +20,7 @@ import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.GroupCountStore;
 import org.uitto.entity.internal.routing.ViewReader;
+import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.split.MoveRequest;
 import org.uitto.entity.internal.split.SplitRequest;
 import org.uitto.entity.internal.storage.EntityRecord;
@@ -113,6 +114,11 @@ public final class SimulatedEntityType<Command> {
     /** Like {@link EntityInspection#exportOf}. */
     public EntityExport export() {
         return new EntityExport(router, entity.typeKey());
+    }
+
+    /** Like {@link EntityInspection#scanOf}, for this type only. */
+    public EntityScan scan() {
+        return new EntityScan(key -> router, List.of(entity.typeKey()));
     }
 
     /** Like {@link EntityInspection#repairs}. */

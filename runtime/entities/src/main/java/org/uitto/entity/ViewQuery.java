@@ -175,6 +175,16 @@ public final class ViewQuery<Value> {
         return range;
     }
 
+    /**
+     * Returns the selected positions. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public ViewRange range() {
+        return range;
+    }
+
     private static byte[] following(Key key) {
         return ViewKeys.concat(key.toBytes(), ViewRange.AFTER_ALL);
     }

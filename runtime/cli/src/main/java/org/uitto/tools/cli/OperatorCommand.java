@@ -25,6 +25,7 @@ import org.uitto.tools.operations.RetireCommand;
 import org.uitto.tools.operations.ShowEntityCommand;
 import org.uitto.tools.operations.SnapshotCommand;
 import org.uitto.tools.operations.SplitCommand;
+import org.uitto.tools.operations.SqlCommand;
 import org.uitto.tools.operations.StatusCommand;
 import org.uitto.tools.operations.TopCommand;
 import org.uitto.tools.operations.TransferCommand;
@@ -87,7 +88,8 @@ public final class OperatorCommand extends RootCommand implements ApplicationSet
                 .add("count", CountCommand.class, "Count the entities of a type")
                 .add("ids", IdsCommand.class, "List the ids of the entities of a type")
                 .add("query", QueryCommand.class, "List the views of a type, or print the rows of one")
-                .add("export", ExportCommand.class, "Print all states or events of a type as JSON Lines")
+                .add("export", ExportCommand.class, "Print all states or events of some types as JSON Lines")
+                .add("sql", SqlCommand.class, "Answer SQL queries from a copy of the entities")
                 .add("unique", UniqueKeysCommand.class, "Find a key, list duplicates, or allow a removal")
                 .add("rebuild", RebuildCommand.class, "Recompute the states of entities from their events")
                 .add("messages", MessagesCommand.class, "List, retry or discard durable messages")

@@ -49,7 +49,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         })
 public abstract class RootCommand {
     /** The commands that take an id or a key, where {@code @anna} names no file of arguments. */
-    private static final Set<String> WITH_IDS = Set.of("query", "entity", "rebuild", "erase", "unique");
+    private static final Set<String> WITH_IDS = Set.of("query", "export", "entity", "rebuild", "erase", "unique");
 
     /** The JVM puts this in place of an argument's bytes that are invalid in the locale. */
     private static final int UNDECODABLE = 0xfffd;

@@ -37,7 +37,8 @@ public final class ConsoleServer implements AutoCloseable {
     /** Accepts any port, because a tunnel may have another one. */
     private static final Pattern OWN_HOST = Pattern.compile("(127\\.0\\.0\\.1|localhost)(:\\d+)?");
 
-    private static final Set<String> PAGES = Set.of("/", "/types", "/ids", "/entity", "/views", "/query", "/messages");
+    private static final Set<String> PAGES =
+            Set.of("/", "/types", "/ids", "/entity", "/views", "/query", "/sql", "/messages");
     private static final Pattern FILE = Pattern.compile("/(?:console|shared)/[a-z]+\\.(html|css|js|svg)");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");

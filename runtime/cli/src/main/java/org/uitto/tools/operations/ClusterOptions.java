@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -78,6 +79,15 @@ final class ClusterOptions {
         return withEntityType(type, 0, ifMissing, task);
     }
 
+    /** Also passes a message to {@code ifMissing} if a group of the type has an earlier protocol version than {@code version}. */
+    int withEntityType(
+            String type,
+            int version,
+            ToIntFunction<String> ifMissing,
+            BiFunction<ActorSystem<?>, EntityTypeKey<?>, Integer> task) {
+        return withEntityType(type, version, ifMissing, view -> {}, task);
+    }
+
     /** Explains why a type cannot be read: the cluster lacks it, or one of its groups has an earlier protocol version. */
     static Optional<String> refusal(ClusterView view, EntityTypeKey<?> key, int version) {
         GroupId first = new GroupId(key.group());
@@ -95,16 +105,18 @@ final class ClusterOptions {
                                 + ". Update all nodes, then run \"uitto upgrade\"."));
     }
 
-    /** Also passes a message to {@code ifMissing} if a group of the type has an earlier protocol version than {@code version}. */
+    /** Also passes the status of the cluster to {@code onView}, before the task. */
     int withEntityType(
             String type,
             int version,
             ToIntFunction<String> ifMissing,
+            Consumer<ClusterView> onView,
             BiFunction<ActorSystem<?>, EntityTypeKey<?>, Integer> task) {
         try {
             EntityTypeKey<Object> key = EntityTypeKey.create(Object.class, type);
             return withSystem(system -> {
                 ClusterView view = ClusterView.query(Raft.get(system), timeout());
+                onView.accept(view);
                 return refusal(view, key, version).map(ifMissing::applyAsInt).orElseGet(() -> task.apply(system, key));
             });
         } catch (IllegalArgumentException e) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "console",
         description =
-                "Serves a read-only web console on loopback until interrupted, and prints its link. It shows the cluster's health, entities, views and durable messages.")
+                "Serves a read-only web console on loopback until interrupted, and prints its link. It shows the cluster's health, entities, views and durable messages, and answers SQL.")
 public final class ConsoleCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -35,6 +35,12 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Option(names = "--port", paramLabel = "PORT", description = "The port on 127.0.0.1. Default: a free one.")
     private int port;
 
+    @Option(
+            names = "--sql-memory",
+            paramLabel = "SIZE",
+            description = "The most memory for the copy and the query of the SQL page. Default: 1GiB.")
+    private String sqlMemory = "1GiB";
+
     @Override
     public Integer call() {
         if (port < 0 || port > 65535) {
@@ -43,12 +49,14 @@ public final class ConsoleCommand implements Callable<Integer> {
             throw new SettingsRefused(
                     "The console needs the module jdk.httpserver, which this Java runtime lacks. Add it with --add-modules.");
         }
-        return cluster.withSystem(this::serve);
+        long sqlBytes = SqlCommand.bytesOf(spec, "--sql-memory", sqlMemory);
+        return cluster.withSystem(system -> serve(system, sqlBytes));
     }
 
-    private int serve(ActorSystem<?> system) {
+    private int serve(ActorSystem<?> system, long sqlBytes) {
         ConsoleMonitor monitor = new ConsoleMonitor(Raft.get(system), cluster.timeout());
         ConsoleEntities entities = new ConsoleEntities(system, monitor);
+        ConsoleSql sql = new ConsoleSql(system, monitor, sqlBytes);
         JsonLine session = new JsonLine()
                 .put("contacts", Raft.get(system).operations().contacts())
                 .put("program", program())
@@ -70,8 +78,11 @@ public final class ConsoleCommand implements Callable<Integer> {
                 Map.entry("/api/entity", entities::entity),
                 Map.entry("/api/last-good-state", entities::lastGoodState),
                 Map.entry("/api/events", entities::events),
-                Map.entry("/api/query", entities::rows));
-        try (ConsoleServer server = new ConsoleServer(port, endpoints)) {
+                Map.entry("/api/query", entities::rows),
+                Map.entry("/api/tables", query -> sql.tables()),
+                Map.entry("/api/sql", sql::query));
+        try (sql;
+                ConsoleServer server = new ConsoleServer(port, endpoints)) {
             spec.commandLine().getOut().println(server.link());
             spec.commandLine()
                     .getErr()

@@ -59,10 +59,7 @@ final class ConsoleEntities {
     /** Counts all types in parallel. One that is unavailable gets an error. */
     JsonLine types() {
         ClusterView view = monitor.view();
-        List<CompletableFuture<JsonLine>> types = view.groupsAndParts().stream()
-                .flatMap(group -> SliceOwners.typeOf(group.value()).stream())
-                .distinct()
-                .sorted()
+        List<CompletableFuture<JsonLine>> types = TypeScans.typesIn(view).stream()
                 .map(type -> limited(CompletableFuture.completedFuture(type)
                                 .thenCompose(name -> login(keyOf(view, name, ProtocolVersion.FOURTH)))
                                 .thenCompose(EntityExport::count))

@@ -1,14 +1,9 @@
 package org.uitto.tools.operations;
 
-import java.io.PrintWriter;
-import java.io.Writer;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityInspection;
 import org.uitto.entity.EntityTypeKey;
@@ -26,6 +21,10 @@ abstract class ScanCommand extends ClusterCommand {
     @Parameters(index = "0", paramLabel = "TYPE", description = "The name of the entity type.")
     String type = "";
 
+    /** The cluster at the start of the command. */
+    @Nullable
+    ClusterView status;
+
     private long lineCount;
     private long omissionCount;
 
@@ -37,9 +36,21 @@ abstract class ScanCommand extends ClusterCommand {
     /** Returns the output. Its lines are JSON, or text that {@link LineEscaper#ofData} leaves unchanged. */
     abstract Source<ExportPage, ?> pages(ActorSystem<?> system, EntityTypeKey<?> key);
 
+    /** Returns what it reads, for messages. */
+    String subject() {
+        return type;
+    }
+
+    /** Refuses the command line unless a condition holds. */
+    static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+
     @Override
     public final Integer call() {
-        return cluster.withEntityType(type, protocolVersion(), this::fail, (system, key) -> {
+        return cluster.withEntityType(type, protocolVersion(), this::fail, view -> status = view, (system, key) -> {
             try {
                 EntityInspection.exportOf(system, key)
                         .login()
@@ -47,7 +58,7 @@ abstract class ScanCommand extends ClusterCommand {
                         .join();
                 print(pages(system, key), system);
             } catch (CompletionException e) {
-                return fail("Cannot read " + type
+                return fail("Cannot read " + subject()
                         + (lineCount == 0 ? "" : " completely; the output ends after " + lineCount + " lines") + ": "
                         + StageFailures.causeOf(e).getMessage());
             }
@@ -58,34 +69,27 @@ abstract class ScanCommand extends ClusterCommand {
         });
     }
 
-    /** Prints on this thread, because the output may block or be closed. The stream reads one page ahead. */
     private void print(Source<ExportPage, ?> pages, ActorSystem<?> system) {
-        ProgressBar bar = new ProgressBar(
-                Terminal.isErrors() ? spec.commandLine().getErr() : new PrintWriter(Writer.nullWriter()));
+        ProgressBar bar = ProgressBar.onErrors(spec.commandLine().getErr());
         boolean sharesTerminal = Terminal.isOutput();
-        SinkQueueWithCancel<ExportPage> queue =
-                pages.runWith(Sink.<ExportPage>queue().addAttributes(Attributes.inputBuffer(1, 1)), system);
         try {
             bar.show(0, 0);
-            for (Optional<ExportPage> next = pull(queue); next.isPresent(); next = pull(queue)) {
-                ExportPage page = next.get();
+            BlockingStreams.forEach(pages, system, page -> {
                 if (sharesTerminal) {
                     bar.clear();
                 }
-                page.lines().forEach(line -> out().print(LineEscaper.ofData(line) + "\n"));
+                StringBuilder text = new StringBuilder();
+                page.lines()
+                        .forEach(line -> text.append(LineEscaper.ofData(line)).append('\n'));
+                out().print(text);
                 LinePrinter.checkOpen(out()); // Flushes.
                 lineCount += page.lines().size();
                 omissionCount += page.omissionCount();
                 bar.show(page.progress(), lineCount);
-            }
+            });
         } finally {
-            queue.cancel();
             bar.clear();
         }
-    }
-
-    private static Optional<ExportPage> pull(SinkQueueWithCancel<ExportPage> queue) {
-        return queue.pull().toCompletableFuture().join();
     }
 
     private int fail(String reason) {

@@ -28,7 +28,11 @@ public final class LineEscaper {
     }
 
     private static String escaped(String text, IntPredicate isEscaped) {
-        if (text.codePoints().noneMatch(isEscaped)) {
+        int plainCount = 0;
+        while (plainCount < text.length() && text.charAt(plainCount) >= ' ' && text.charAt(plainCount) <= '~') {
+            plainCount++;
+        }
+        if (plainCount == text.length() || text.codePoints().noneMatch(isEscaped)) {
             return text;
         }
         StringBuilder line = new StringBuilder(text.length() + 16);

@@ -1,6 +1,7 @@
 package org.uitto.tools.terminal;
 
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.Locale;
 
 /** A progress bar that redraws one line of a terminal, without escape sequences. Not thread-safe. */
@@ -13,6 +14,11 @@ public final class ProgressBar {
     /** Creates a bar that is not shown yet. */
     public ProgressBar(PrintWriter terminal) {
         this.terminal = terminal;
+    }
+
+    /** Returns a bar on standard error, which shows nothing unless that is a terminal. */
+    public static ProgressBar onErrors(PrintWriter errors) {
+        return new ProgressBar(Terminal.isErrors() ? errors : new PrintWriter(Writer.nullWriter()));
     }
 
     /** Shows the share of the work that is done, from 0 to 1, and the number of lines so far. */

@@ -2,9 +2,12 @@ package org.uitto.store.internal;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,6 +29,12 @@ public final class WorkingCopy {
 
     /** Null until there is a store, which is created for the first write. */
     private volatile @Nullable StoreView view;
+
+    /** The number of pins of each view that has some. Guarded by this object's lock. */
+    private final Map<StoreView, Integer> pinCounts = new HashMap<>();
+
+    /** Incremented by a task before it drops whole files, which even an earlier view then lacks. */
+    private final AtomicInteger dropCount = new AtomicInteger();
 
     // Only for tasks.
     private final List<byte[]> keysToPurge = new ArrayList<>();
@@ -57,6 +66,50 @@ public final class WorkingCopy {
                 }
             }
         }
+    }
+
+    /** Keeps the result of the last complete write readable during later ones. Does not block. */
+    public synchronized Pin pin() {
+        StoreView pinned = Objects.requireNonNullElse(view, EmptyView.INSTANCE);
+        pinCounts.merge(pinned, 1, Integer::sum);
+        return new Pin(pinned);
+    }
+
+    /** The contents of the store at one moment. Thread-safe. It must be closed exactly once. */
+    public final class Pin implements AutoCloseable {
+        private final StoreView pinned;
+        private final int dropsBefore = dropCount.get();
+
+        private Pin(StoreView pinned) {
+            this.pinned = pinned;
+        }
+
+        /** Runs a query. Blocks, and throws a {@link StoreException} if the data has been purged or dropped since. */
+        public <T> T read(Function<StoreView, T> query) {
+            T result = query.apply(pinned);
+            if (dropCount.get() != dropsBefore) {
+                throw new StoreException(
+                        StoreException.Kind.CLOSED, "The store of " + group + " has dropped keys", null);
+            }
+            return result;
+        }
+
+        @Override
+        public void close() {
+            synchronized (WorkingCopy.this) {
+                pinCounts.computeIfPresent(pinned, (same, count) -> count == 1 ? null : count - 1);
+            }
+            closeIfUnused(pinned);
+        }
+    }
+
+    private void closeIfUnused(StoreView candidate) {
+        synchronized (this) {
+            if (candidate.equals(view) || pinCounts.containsKey(candidate)) {
+                return;
+            }
+        }
+        candidate.close();
     }
 
     /** Starts from a checkpoint instead of an empty store. */
@@ -102,12 +155,14 @@ public final class WorkingCopy {
     }
 
     public void deleteRange(byte[] from, byte[] until) {
+        dropCount.incrementAndGet();
         store().deleteRange(from, until);
         replaceView();
     }
 
     /** See {@link KeyValueStore#clip}. */
     public void clip(byte[] from, byte[] until) {
+        dropCount.incrementAndGet();
         store().clip(from, until);
         isClipped = true;
         replaceView();
@@ -116,7 +171,7 @@ public final class WorkingCopy {
     private void replaceView() {
         StoreView earlier = view;
         view = store().view();
-        Objects.requireNonNull(earlier).close();
+        closeIfUnused(Objects.requireNonNull(earlier));
     }
 
     public void purgeAtCheckpoint(byte[] key) {

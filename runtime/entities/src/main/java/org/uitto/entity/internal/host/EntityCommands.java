@@ -3,6 +3,7 @@ package org.uitto.entity.internal.host;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ import org.uitto.entity.internal.routing.SplitCommand.ListSlices;
 import org.uitto.entity.internal.routing.SplitCommand.MoveSlices;
 import org.uitto.entity.internal.routing.SplitCommand.ReleaseSlices;
 import org.uitto.entity.internal.routing.SplitCommand.UpdateSplit;
+import org.uitto.entity.internal.scan.ScanMessage;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.transaction.OpenPart;
@@ -114,6 +116,9 @@ public final class EntityCommands {
         this.<RangeCommand.Check<Object>>define(
                 RangeCommand.Check.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onRange);
         this.<OpenPart<Object>>define(OpenPart.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onOpen);
+        for (Class<?> read : List.of(ScanMessage.Open.class, ScanMessage.OpenInLog.class, ScanMessage.Hold.class)) {
+            definitions.put(read, Objects.requireNonNull(definitions.get(ViewRequest.class)));
+        }
         defineSplits();
         defineMoves();
         defineRebuilds();
@@ -280,7 +285,7 @@ public final class EntityCommands {
 
     private static <C> Handler<C, Effect<EntityEvent, EntityTable>> onlyAsRead() {
         return (host, table, command) -> {
-            throw new IllegalArgumentException("A view is queried with a read, not with a command");
+            throw new IllegalArgumentException(command.getClass().getSimpleName() + " is only valid as a read");
         };
     }
 

@@ -124,6 +124,16 @@ public final class EntityInspector<Command> {
         return stateClass == Object.class ? List.of(behavior.getClass()) : List.of(behavior.getClass(), stateClass);
     }
 
+    /** Returns the declared class of the stored states; {@code Object} if it is unknown. Thread-safe. */
+    Class<?> storedStateClass() {
+        if (example == null) {
+            return Object.class;
+        }
+        HandlerRunner<?, ?, ?> runner = HandlerRunner.ofEntity(behaviors.apply(exampleId));
+        Object empty = storedEmptyState(runner);
+        return empty == null || runner.stateClass().isInstance(empty) ? runner.stateClass() : empty.getClass();
+    }
+
     boolean isRestoreAware() {
         return example instanceof RestoreAware;
     }

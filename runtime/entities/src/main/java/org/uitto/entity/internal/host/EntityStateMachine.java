@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityCommand.Count;
@@ -24,6 +25,9 @@ import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.scan.HoldRegistry;
+import org.uitto.entity.internal.scan.ScanHandler;
+import org.uitto.entity.internal.scan.ScanMessage;
 import org.uitto.entity.internal.split.MoveHandler;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.EntityStore;
@@ -85,6 +89,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     private final EntityStore store;
     private final UniqueKeys unique;
     private final ViewFunctions views;
+    private final HoldRegistry holds;
 
     // Null in a test kit, which retains no events.
     private final @Nullable RebuildHandler<Command> rebuilds;
@@ -132,6 +137,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         if (context.storage() != null) {
             active.observeStateClasses(context.storage().onStateClass());
         }
+        this.holds = new HoldRegistry(key, context.system(), definition.inspector::storedStateClass);
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(
                 context, key, events, groupCount, store.versions().differences());
@@ -156,6 +162,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public EntityTable emptyState() {
         unique.onStateDiscarded();
+        holds.onStateDiscarded();
         return store.emptyState(definition.emptyState());
     }
 
@@ -168,7 +175,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     public Decision<EntityEvent, EntityTable> handle(EntityTable entities, EntityCommand<Command> command) {
         moves.requireInService(entities, command);
         splits.requireNotFenced(command, EntityEnvelopes.addresseeOf(command));
-        Decision<EntityEvent, EntityTable> own = EntityCommands.handle(this, entities, command);
+        Decision<EntityEvent, EntityTable> own = releasingHolds(EntityCommands.handle(this, entities, command));
         if (own.events().isEmpty() || command instanceof UniqueCommand || command instanceof MoveCommand) {
             return own;
         } else if (!context.hasThirdVersion() && definition.thirdVersionReason.isPresent()) {
@@ -196,6 +203,18 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                         : () -> {});
     }
 
+    /** A leader does not apply its own events again when they are committed. */
+    private Decision<EntityEvent, EntityTable> releasingHolds(Decision<EntityEvent, EntityTable> decision) {
+        List<EntityEvent> own = decision.events();
+        return own.isEmpty() || !isErasure(own.get(own.size() - 1))
+                ? decision
+                : decision.withFirstStep(new Step.Callback(holds::onErased, true));
+    }
+
+    private static boolean isErasure(Object event) {
+        return event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased;
+    }
+
     /** A stashed command was accepted within the memory limit. A timer can send messages to the actor without end, so these only use the reserve. */
     private boolean isExempt(EntityCommand<Command> command) {
         return command instanceof ActivationCommand<Command> own
@@ -212,6 +231,13 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     key, entities, splits.readableUpTo(entities, request.basic().endSlice()), request);
             return Decision.of(
                     entities, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), new DeferredReply(result))));
+        } else if (command instanceof ScanMessage.Hold<Command> hold) {
+            splits.readableUpTo(entities, hold.endSlice());
+            return Decision.of(entities, List.of(new Step.Reply(context.system().ignoreRef(), holds.hold(entities))));
+        } else if (command instanceof ScanMessage.Open<Command> open) {
+            return onScan(entities, open, (group, hold) -> replyTo(entities, group, hold));
+        } else if (command instanceof ScanMessage.OpenInLog<Command> open) {
+            return onScan(entities, open.request(), open.parts());
         } else if (command instanceof UniqueCommand.Inspect<Command> query) {
             return unique.requests().onInspect(entities, query);
         } else if (command instanceof MoveCommand.Measure<Command> query) {
@@ -223,6 +249,24 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 ? invoker.startPassive(entities, counted(envelope))
                         .handle(envelope.message(), ActivationHandler.Source.CLIENT)
                 : EntityCommands.handle(this, entities, command);
+    }
+
+    private Decision<EntityEvent, EntityTable> onScan(
+            EntityTable entities, ScanMessage.Open<Command> open, BiFunction<String, Object, Object> parts) {
+        ScanHandler scans =
+                new ScanHandler(context, Objects.requireNonNull(setup.history()).node());
+        return decide(entities, effects.reply(open.replyTo(), scans.open(open, leader != null, parts)));
+    }
+
+    /** Serves a part of a scan in a group of its own. */
+    @SuppressWarnings("unchecked") // A hold suits any type.
+    private Object replyTo(EntityTable entities, String group, Object hold) {
+        if (entities.range() != null && !group.equals(entities.range().groupOf(key))) {
+            throw new IllegalArgumentException(group + " is in another log than " + key.name());
+        }
+        return ((Step.Reply)
+                        read(entities, (EntityCommand<Command>) hold).steps().get(0))
+                .message();
     }
 
     /** Counts a command for automatic splits, and returns its entity id. */
@@ -359,6 +403,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     public boolean isAllowedInDispute(EntityTable entities, Object command, boolean isRead) {
         String id = isRead ? null : activatedBy(command);
         return RebuildHandler.needs(command)
+                || (command instanceof ScanMessage.Open<?> open && !open.needsFollower())
                 || command instanceof EntityRecovery.Recover
                 || command instanceof UniqueCommand.GetEnforcement
                 || (id != null && recovery != null && recovery.ignoresStoredState(entities, id));
@@ -407,6 +452,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         try {
             for (EntityEvent event : logged) {
                 unique.onApplied(event);
+                if (isErasure(event)) {
+                    holds.onErased();
+                }
                 after = events.apply(after, event);
             }
         } finally {
@@ -419,6 +467,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     public EntityTable restore(Object snapshot) {
         EntityTable entities = (EntityTable) snapshot;
         unique.onStateDiscarded();
+        holds.onStateDiscarded();
         // The disk store has tried to recover its failed entities.
         return store.withViews(
                 entities.isOnDisk() ? entities : events.failures().restored(entities));
@@ -455,6 +504,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         } else if (notice instanceof ReplicaNotice.Stopped) {
             onStopped(entities);
             unique.onStateDiscarded();
+            holds.onStateDiscarded();
             active.close();
             store.close();
         } else if (notice instanceof ReplicaNotice.Rejected rejected

@@ -62,7 +62,12 @@ public final class JsonWriter {
 
     /** Writes a part of a value, as it appears within the whole. */
     public static String toJson(@Nullable Object value, DeclaredType declared) {
-        JsonWriter writer = new JsonWriter(Integer.MAX_VALUE);
+        return toJson(value, declared, Integer.MAX_VALUE);
+    }
+
+    /** Writes a part of a value, and gives up like {@link #toJson(Object, int)}. */
+    public static String toJson(@Nullable Object value, DeclaredType declared, int maxLength) {
+        JsonWriter writer = new JsonWriter(maxLength);
         writer.write(value, declared);
         return writer.json.toString();
     }
@@ -91,7 +96,9 @@ public final class JsonWriter {
 
     private void write(@Nullable Object value, DeclaredType declared) {
         requireRoom(1);
-        if (value == null || value instanceof Boolean || isJsonNumber(value)) {
+        if (value instanceof String text) {
+            writeString(text);
+        } else if (value == null || value instanceof Boolean || isJsonNumber(value)) {
             json.append(value);
         } else if (value instanceof Done) { // The stored form of a null state.
             write(null, declared);
@@ -246,14 +253,31 @@ public final class JsonWriter {
 
     private void writeString(String text) {
         requireRoom(text.length());
+        appendString(json, text);
+    }
+
+    /** Appends a JSON string. Control characters and unpaired surrogates are escaped. */
+    public static void appendString(StringBuilder json, String text) {
         json.append('"');
-        text.codePoints().forEach(each -> {
-            if (Character.isISOControl(each) || Character.getType(each) == Character.SURROGATE) {
-                json.append("\\u").append(HexFormat.of().toHexDigits((char) each));
-            } else {
-                json.append(each == '"' || each == '\\' ? "\\" : "").appendCodePoint(each);
-            }
-        });
+        int plainCount = 0;
+        while (plainCount < text.length() && isPlain(text.charAt(plainCount))) {
+            plainCount++;
+        }
+        if (plainCount == text.length()) {
+            json.append(text);
+        } else {
+            text.codePoints().forEach(each -> {
+                if (Character.isISOControl(each) || Character.getType(each) == Character.SURROGATE) {
+                    json.append("\\u").append(HexFormat.of().toHexDigits((char) each));
+                } else {
+                    json.append(each == '"' || each == '\\' ? "\\" : "").appendCodePoint(each);
+                }
+            });
+        }
         json.append('"');
+    }
+
+    private static boolean isPlain(char each) {
+        return each != '"' && each != '\\' && !Character.isISOControl(each) && !Character.isSurrogate(each);
     }
 }

@@ -31,9 +31,9 @@ import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 
 /** Writes the JSON lines of one page of an export. What cannot be exported gets a line with an {@code error}. Used by one thread at a time. */
-final class ExportWriter {
+public final class ExportWriter {
     /** Protects the node's heap, because JSON can be far larger than the serialized value. */
-    private static final int MAX_LINE_CHARS =
+    public static final int MAX_LINE_CHARS =
             (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 16);
 
     private final ActorSystem<?> system;
@@ -42,10 +42,27 @@ final class ExportWriter {
     private final StringBuilder text = new StringBuilder();
     private int omissionCount;
 
+    /** The entity type that each line names; empty for none. */
+    private String typeName = "";
+
     ExportWriter(ActorSystem<?> system, long pageId) {
         this.system = system;
         this.codec = KryoCodec.get(system);
         this.pageId = pageId;
+    }
+
+    /** Creates a writer for a scan. Each line names the entity type, unless {@code typeName} is empty. */
+    public ExportWriter(ActorSystem<?> system, String typeName) {
+        this(system, 0);
+        this.typeName = typeName;
+    }
+
+    public StringBuilder text() {
+        return text;
+    }
+
+    public int omissionCount() {
+        return omissionCount;
     }
 
     Chunk toPage(long next) {
@@ -80,7 +97,7 @@ final class ExportWriter {
                 .anyMatch(each -> each != KryoSerializable.class && !ClassPathIndex.isLibraryClass(each));
     }
 
-    void addState(String id, long sequenceNr, long[] times, RestingValue serialized) {
+    public void addState(String id, long sequenceNr, long[] times, RestingValue serialized) {
         try {
             Object state = codec.wake(serialized);
             Map<String, Object> line = lineOf(id);
@@ -100,7 +117,7 @@ final class ExportWriter {
         }
     }
 
-    void addError(String id, String error) {
+    public void addError(String id, String error) {
         addError(lineOf(id), error);
     }
 
@@ -157,8 +174,13 @@ final class ExportWriter {
         }
     }
 
-    private static Map<String, Object> lineOf(String id) {
-        return new LinkedHashMap<>(Map.of("id", id));
+    private Map<String, Object> lineOf(String id) {
+        Map<String, Object> line = new LinkedHashMap<>();
+        if (!typeName.isEmpty()) {
+            line.put("type", typeName);
+        }
+        line.put("id", id);
+        return line;
     }
 
     private void addError(Map<String, Object> line, String error) {

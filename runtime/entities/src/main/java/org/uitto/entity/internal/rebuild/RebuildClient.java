@@ -45,7 +45,7 @@ public final class RebuildClient {
     private final EntityTypeKey<?> key;
 
     /** Longer than the proxy's own timeout, so that its more specific error arrives first. */
-    final Duration timeout;
+    public final Duration timeout;
 
     /** That of the last login, which saves a request as long as the same node replies. */
     private volatile String lastToken = "";
@@ -111,7 +111,7 @@ public final class RebuildClient {
     }
 
     /** Logs in as an operator if the leader of one group asks for it, with a request that nodes of protocol version 4 know too. */
-    CompletionStage<?> login() {
+    public CompletionStage<?> login() {
         return askLeader("", Optional.empty()); // No entity has this id.
     }
 

@@ -9,6 +9,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Operations;
@@ -152,6 +154,11 @@ public class EntityNode {
 
     public void start(ReplicatedActor<?> actor) {
         raft.get().start(actor);
+    }
+
+    /** Spawns an actor that other processes can reach. */
+    public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+        return raft.get().environment().spawn(behavior, name, Props.empty());
     }
 
     /** Leaves a group out of this node's status, readiness and metrics until {@code isInUse} completes. */

@@ -13,6 +13,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.CallHandler;
+import org.uitto.replicated.internal.machine.MultiPartRead;
 import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.PrerequisiteException;
 import org.uitto.replicated.internal.machine.RejectionException;
@@ -228,11 +229,18 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             return Decision.of(state, List.of(new Step.Reply(query.replyTo().unsafeUpcast(), MessageStatus.NONE)));
         } else if (command instanceof InPart inPart) {
             PartRunner runner = runnerFor(state, inPart);
-            Decision<Object, Object> own = runner.machine.read(runner.stateIn(state), inPart.value());
+            Object value = inPart.value() instanceof MultiPartRead multiPart
+                    ? multiPart.withParts((part, other) -> replyTo(state, new InPart(part, other)))
+                    : inPart.value();
+            Decision<Object, Object> own = runner.machine.read(runner.stateIn(state), value);
             return own.withEvents(own.events(), state);
         }
         throw new RejectionException(Rejection.of("A shared log takes only commands for its entity types, and not "
                 + command.getClass().getName() + ". Send it to a type's group."));
+    }
+
+    private Object replyTo(SharedState state, InPart read) {
+        return ((Step.Reply) read(state, read).steps().get(0)).message();
     }
 
     /** Returns the runner that can handle {@code command}, or rejects it. */

@@ -47,6 +47,11 @@ final class ExportChecker {
                 actual.equals(expected), "The exported events differ", actual + " instead of " + expected);
     }
 
+    /** A scan of held states has the lines of the export that reads each page from the leader. */
+    static void checkScan(List<String> scanned, List<String> exported) {
+        HistoryChecker.require(scanned.equals(exported), "A scan differs", scanned + " instead of " + exported);
+    }
+
     /** An entity that does not exist replies with the empty state. */
     static void checkStates(List<String> exported, Map<String, View> states, int count) {
         List<String> ids = exported.stream().map(json -> Line.parse(json).id()).toList();

@@ -30,6 +30,8 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.entity.Unique;
 import org.uitto.entity.internal.rebuild.ExportPage;
+import org.uitto.entity.internal.scan.EntityScan;
+import org.uitto.entity.internal.scan.ScanMessage.Format;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
@@ -369,6 +371,9 @@ public final class ProgramWorkload implements Workload {
                 readAll(() -> type.export().states().mapConcat(ExportPage::lines)),
                 states,
                 cluster.retry("A count keeps failing", () -> type.count(TIMEOUT)));
+        ExportChecker.checkScan(
+                readAll(() -> type.scan().all(Format.EXPORT).mapConcat(EntityScan.Page::lines)),
+                readAll(() -> type.export().states().mapConcat(ExportPage::lines)));
         if (cluster.checksLogs()) {
             KitChecker kits = new KitChecker(program, world, system);
             kits.checkEntityKit();

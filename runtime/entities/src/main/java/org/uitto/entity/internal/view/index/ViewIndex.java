@@ -268,26 +268,41 @@ public final class ViewIndex implements RecordChange.Reader {
             EntityTypeKey<?> key, EntityTable table, SliceRange slices, ExtendedViewRequest<?> extended) {
         ViewRequest<?> request = extended.basic();
         ViewIndex index = table.lastChange() == null ? null : of(table.lastChange());
-        List<ViewState> all = index == null ? List.of() : index.views;
-        Optional<ViewState> found = all.stream()
-                .filter(each -> each.view.name().equals(request.name())
-                        && (request.version() == ViewRequest.LATEST || each.view.version() == request.version()))
-                .max(Comparator.comparingInt(each -> each.view.version()));
+        Optional<ViewState> found = find(index == null ? List.of() : index.views, request.name(), request.version());
         if (index == null || found.isEmpty()) {
-            return completedFuture(new Rejection(
-                    ErrorCode.VIEW_UNAVAILABLE,
-                    "The nodes of " + slices.groupOf(key) + " do not have view " + request.name()
-                            + (request.version() == ViewRequest.LATEST ? "" : " (version " + request.version() + ")")
-                            + ". Pass it to Entity.withViews on each node. One of them has: "
-                            + all.stream().map(each -> each.view).toList()));
+            return completedFuture(missing(key, slices, index, request.name(), request.version()));
         }
         index.onCommitted(table);
         return index.query(found.get(), slices, extended);
     }
 
+    static Optional<ViewState> find(List<ViewState> all, String name, int version) {
+        return all.stream()
+                .filter(each -> each.view.name().equals(name)
+                        && (version == ViewRequest.LATEST || each.view.version() == version))
+                .max(Comparator.comparingInt(each -> each.view.version()));
+    }
+
+    static Rejection missing(
+            EntityTypeKey<?> key, SliceRange slices, @Nullable ViewIndex index, String name, int version) {
+        return new Rejection(
+                ErrorCode.VIEW_UNAVAILABLE,
+                "The nodes of " + slices.groupOf(key) + " do not have view " + name
+                        + (version == ViewRequest.LATEST ? "" : " (version " + version + ")")
+                        + ". Pass it to Entity.withViews on each node. One of them has: "
+                        + (index == null
+                                ? List.of()
+                                : index.views.stream().map(each -> each.view).toList()));
+    }
+
     /** Returns why a view cannot serve a request now; null if it can. */
     @Nullable
     Rejection refusalOf(ViewState view, ExtendedViewRequest<?> request) {
+        return refusalOf(view, request.hasOptions(), request.skipsFailed());
+    }
+
+    @Nullable
+    Rejection refusalOf(ViewState view, boolean hasOptions, boolean skipsFailed) {
         // The version advances on another thread. Only with a builder do the rows have all committed changes.
         if (builder == null && (!setup.isVersionKnown().getAsBoolean() || context.hasFifthVersion())) {
             return refusal(ErrorCode.VIEW_BUILDING, view.view + " waits until its replica has joined");
@@ -295,15 +310,14 @@ public final class ViewIndex implements RecordChange.Reader {
             // A replica without a state may not have received the group's version yet.
             ErrorCode code = committed.range() == null ? ErrorCode.VIEW_UNAVAILABLE : ErrorCode.VIEW_NEEDS_UPGRADE;
             return refusal(code, view.view + " " + needsUpgrade(ProtocolVersion.FIFTH));
-        } else if (request.hasOptions() && context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH) {
+        } else if (hasOptions && context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH) {
             return refusal(
                     ErrorCode.VIEW_NEEDS_UPGRADE,
                     "this query of " + view.view + " " + needsUpgrade(ProtocolVersion.SIXTH));
         } else if (view.hasDifference()) {
             return changed(view);
         } else if (!view.isReady) {
-            ErrorCode code =
-                    view.failure == null || request.skipsFailed() ? ErrorCode.VIEW_BUILDING : ErrorCode.VIEW_DISABLED;
+            ErrorCode code = view.failure == null || skipsFailed ? ErrorCode.VIEW_BUILDING : ErrorCode.VIEW_DISABLED;
             return refusal(code, statusOf(view).text());
         }
         return null;

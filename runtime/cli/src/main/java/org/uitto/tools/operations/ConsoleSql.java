@@ -1,0 +1,162 @@
+package org.uitto.tools.operations;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.scan.EntityScan;
+import org.uitto.entity.internal.scan.ScanMessage.Format;
+import org.uitto.internal.admin.Deadline;
+import org.uitto.text.internal.Durations;
+import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.console.QueryString;
+import org.uitto.tools.sql.SqlDatabase;
+import org.uitto.tools.sql.SqlDatabase.Field;
+import org.uitto.tools.sql.SqlFailure;
+
+/**
+ * Answers the console's SQL, one query at a time. It keeps the last copy for some minutes, so that an operator can
+ * refine a query. Thread-safe; blocks.
+ */
+final class ConsoleSql implements AutoCloseable {
+    private static final int MAX_ROWS = 1_000;
+    private static final int MAX_CELL_CHARS = 1_000;
+    private static final Duration MAX_QUERY_TIME = Duration.ofSeconds(30);
+    private static final Duration MAX_COPY_TIME = Duration.ofMinutes(2);
+    private static final Duration COPY_LIFE = Duration.ofMinutes(5);
+
+    private final ActorSystem<?> system;
+    private final ConsoleMonitor monitor;
+    private final SqlDatabase.Limits limits;
+
+    private @Nullable SqlCopy copy;
+    private boolean copySkipsFailed;
+
+    ConsoleSql(ActorSystem<?> system, ConsoleMonitor monitor, long memoryBytes) {
+        this.system = system;
+        this.monitor = monitor;
+        this.limits = new SqlDatabase.Limits(memoryBytes, "--sql-memory", true);
+    }
+
+    JsonLine tables() {
+        try (SqlDatabase database = SqlDatabase.open(limits)) {
+            return new JsonLine()
+                    .put(
+                            "tables",
+                            new SqlCopy(database, system, monitor.view())
+                                    .describeAll().entrySet().stream()
+                                            .map(table -> new JsonLine()
+                                                    .put("name", table.getKey())
+                                                    .put("columns", toJson(table.getValue())))
+                                            .toList());
+        }
+    }
+
+    private static List<JsonLine> toJson(List<Field> fields) {
+        return fields.stream()
+                .map(field -> new JsonLine()
+                        .put("name", field.name())
+                        .put("type", field.type())
+                        .put("is_number", field.isNumber()))
+                .toList();
+    }
+
+    synchronized JsonLine query(QueryString request) {
+        String query = request.required("query");
+        try {
+            SqlCopy used = copyFor(
+                    query,
+                    request.optional("skip").isPresent(),
+                    request.optional("fresh").isPresent());
+            List<Field> fields = used.fieldsOf(query);
+            List<List<@Nullable String>> rows = new ArrayList<>();
+            used.database.query(
+                    query,
+                    false,
+                    Optional.of(new SqlDatabase.ResultLimits(MAX_QUERY_TIME, MAX_ROWS + 1, MAX_CELL_CHARS)),
+                    rows::add);
+            return new JsonLine()
+                    .put("columns", toJson(fields))
+                    .put("rows", rows.subList(0, Math.min(MAX_ROWS, rows.size())))
+                    .put("is_cut", rows.size() > MAX_ROWS)
+                    .put("notices", used.notices)
+                    .put(
+                            "moments",
+                            used.moments.stream().map(ConsoleSql::toJson).toList());
+        } catch (SqlFailure e) {
+            return new JsonLine().put("failure", e.getMessage());
+        }
+    }
+
+    private static JsonLine toJson(EntityScan.Moment moment) {
+        return new JsonLine()
+                .put("group", moment.group())
+                .put("node", moment.node())
+                .put("time", moment.time())
+                .put(
+                        "age_ms",
+                        Math.max(
+                                0,
+                                Duration.between(moment.time(), Instant.now()).toMillis()));
+    }
+
+    /** A query of other types gets a new copy, so that all its tables are from one moment. */
+    private SqlCopy copyFor(String query, boolean skipsFailed, boolean isFresh) {
+        ClusterView view = monitor.view();
+        List<String> types;
+        try (SqlDatabase parser = SqlDatabase.open(limits)) {
+            types = SqlCopy.typesNamed(parser.tablesIn(query), view);
+        }
+        if (copy != null
+                && !isFresh
+                && skipsFailed == copySkipsFailed
+                && Set.copyOf(copy.types).equals(Set.copyOf(types))) {
+            return copy;
+        }
+        close();
+        SqlCopy next = new SqlCopy(SqlDatabase.open(limits), system, view);
+        Deadline deadline = Deadline.in(system, MAX_COPY_TIME);
+        try {
+            next.load(
+                    types,
+                    Format.ROWS,
+                    Optional.of("Repair the entity, or select \"Skip failed entities\".")
+                            .filter(any -> !skipsFailed),
+                    (share, rowCount) -> {
+                        if (deadline.isExpired()) {
+                            throw new SqlFailure("Copying " + types + " takes longer than "
+                                    + Durations.format(MAX_COPY_TIME) + ". Use the command below.");
+                        }
+                    });
+        } catch (RuntimeException e) {
+            next.database.close();
+            throw e;
+        }
+        copy = next;
+        copySkipsFailed = skipsFailed;
+        system.scheduler()
+                .scheduleOnce(
+                        COPY_LIFE, () -> expire(next), system.dispatchers().lookup(DispatcherSelector.blocking()));
+        return next;
+    }
+
+    private synchronized void expire(SqlCopy old) {
+        if (old.equals(copy)) {
+            close();
+        }
+    }
+
+    /** Drops the copy. */
+    @Override
+    public synchronized void close() {
+        if (copy != null) {
+            copy.database.close();
+            copy = null;
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package org.uitto.tools.sql;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.json.JsonWriter;
+import org.uitto.tools.sql.SqlDatabase.Field;
+import org.uitto.tools.terminal.LineEscaper;
+
+/** Prints the result of one query, line by line. Not thread-safe. */
+public final class ResultPrinter {
+    /** The forms of a result. */
+    public enum Format {
+        TABLE,
+        CSV,
+        /** One object for each row. */
+        JSON
+    }
+
+    /** The first rows of a table determine the widths of its columns. */
+    private static final int MEASURED_ROWS = 1_000;
+
+    /** A wider cell shifts the rest of its row. */
+    private static final int MAX_WIDTH = 60;
+
+    /** A spreadsheet may evaluate a cell that starts like this. */
+    private static final Pattern FORMULA = Pattern.compile("[\\t\\r\\n]|\\s*[=+\\-@\\uff1d\\uff0b\\uff0d\\uff20]");
+
+    private final Format format;
+    private final List<Field> fields;
+    private final boolean[] isNumber;
+    private final Consumer<String> lines;
+    private final List<List<String>> measured = new ArrayList<>();
+    private int @Nullable [] widths;
+    private long rowCount;
+
+    /** @param lines receives each line without its end. Only a quoted cell of CSV contains control characters */
+    public ResultPrinter(Format format, List<Field> fields, Consumer<String> lines) {
+        this.format = format;
+        this.fields = fields;
+        this.lines = lines;
+        this.isNumber = new boolean[fields.size()];
+        Arrays.stream(indexes()).forEach(i -> isNumber[i] = fields.get(i).isNumber());
+        if (format == Format.JSON && fields.stream().map(Field::name).distinct().count() < fields.size()) {
+            throw new SqlFailure(
+                    "Two columns have the same name, which a JSON object cannot hold. Rename one with AS.");
+        }
+    }
+
+    private int[] indexes() {
+        return IntStream.range(0, fields.size()).toArray();
+    }
+
+    private String join(String separator, IntFunction<String> cell) {
+        return IntStream.range(0, fields.size()).mapToObj(cell).collect(Collectors.joining(separator));
+    }
+
+    /** Prints a row, whose cells are JSON if the format is. */
+    public void add(List<@Nullable String> row) {
+        if (format == Format.JSON) {
+            lines.accept(LineEscaper.ofData("{"
+                    + join(",", i -> JsonWriter.toJson(fields.get(i).name()) + ":" + row.get(i)) + "}"));
+        } else if (format == Format.CSV) {
+            printCsvHeaderIfFirst();
+            lines.accept(join(",", i -> csv(row.get(i), isNumber[i])));
+        } else {
+            measured.add(row.stream()
+                    .map(cell -> cell == null ? "NULL" : LineEscaper.ofData(cell))
+                    .toList());
+            if (measured.size() == MEASURED_ROWS) {
+                printMeasured();
+            }
+        }
+        rowCount++;
+    }
+
+    /** Prints what follows the last row. */
+    public void finish() {
+        if (format == Format.CSV) {
+            printCsvHeaderIfFirst();
+        } else if (format == Format.TABLE) {
+            printMeasured();
+            lines.accept("(" + rowCount + (rowCount == 1 ? " row)" : " rows)"));
+        }
+    }
+
+    private void printCsvHeaderIfFirst() {
+        if (rowCount == 0) {
+            lines.accept(join(",", i -> csv(fields.get(i).name(), false)));
+        }
+    }
+
+    /** NULL is an empty cell without quotes. All text has quotes, because some locales split cells at a semicolon. */
+    private static String csv(@Nullable String cell, boolean isNumber) {
+        if (cell == null || isNumber) {
+            return Objects.requireNonNullElse(cell, "");
+        }
+        return (FORMULA.matcher(cell).lookingAt() ? "\"'" : "\"") + cell.replace("\"", "\"\"") + '"';
+    }
+
+    private void printMeasured() {
+        if (widths == null) {
+            List<String> names = fields.stream()
+                    .map(field -> LineEscaper.ofData(field.name()))
+                    .toList();
+            int[] found = Arrays.stream(indexes())
+                    .map(i -> Stream.concat(Stream.of(names), measured.stream())
+                            .mapToInt(row -> Math.min(MAX_WIDTH, row.get(i).length()))
+                            .max()
+                            .orElseThrow())
+                    .toArray();
+            widths = found;
+            printAligned(names, found);
+            lines.accept(join("  ", i -> "-".repeat(found[i])));
+        }
+        for (List<String> row : measured) {
+            printAligned(row, widths);
+        }
+        measured.clear();
+    }
+
+    private void printAligned(List<String> row, int[] sizes) {
+        lines.accept(join("  ", i -> {
+            String padding = " ".repeat(Math.max(0, sizes[i] - row.get(i).length()));
+            return isNumber[i] ? padding + row.get(i) : i == sizes.length - 1 ? row.get(i) : row.get(i) + padding;
+        }));
+    }
+}

@@ -1,0 +1,52 @@
+package org.uitto.entity.internal.scan;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A column of an SQL table, or a part of one: what its class declares, and what its values have shown.
+ *
+ * @param types the SQL types that hold all its values exactly, the preferred one first. Text can hold any value
+ * @param integerDigits the most digits that a {@link #DECIMAL} has had before its point
+ * @param scale the most digits after the point
+ * @param parts the fields of a {@link #STRUCT}, the element of a {@link #LIST}, or the key and the value of a
+ *     {@link #MAP}
+ */
+public record Column(String name, List<String> types, int integerDigits, int scale, List<Column> parts) {
+    public static final String TEXT = "VARCHAR";
+    public static final String JSON = "JSON";
+    public static final String BLOB = "BLOB";
+    public static final String DECIMAL = "DECIMAL";
+    public static final String STRUCT = "STRUCT";
+    public static final String LIST = "LIST";
+    public static final String MAP = "MAP";
+
+    /** The precision of the largest decimal type. */
+    public static final int MAX_DIGITS = 38;
+
+    /** Returns the type to use, without its parameters. */
+    public String type() {
+        return types.isEmpty() || (types.get(0).equals(DECIMAL) && (long) integerDigits + scale > MAX_DIGITS)
+                ? TEXT
+                : types.get(0);
+    }
+
+    /** Returns a column that holds the values of both, such as those of two groups, or of two classes. */
+    public Column merge(Column other) {
+        List<String> common = types.stream().filter(other.types::contains).toList();
+        Map<String, Column> merged = new LinkedHashMap<>();
+        if (!common.isEmpty()) {
+            Stream.concat(parts.stream(), other.parts.stream())
+                    .forEach(part -> merged.merge(part.name.toLowerCase(Locale.ROOT), part, Column::merge));
+        }
+        return new Column(
+                name,
+                common,
+                Math.max(integerDigits, other.integerDigits),
+                Math.max(scale, other.scale),
+                List.copyOf(merged.values()));
+    }
+}

@@ -1,0 +1,421 @@
+package org.uitto.entity.internal.scan;
+
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Currency;
+import java.util.Date;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.json.JsonWriter;
+import org.uitto.entity.internal.rebuild.ExportWriter;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ClassPathIndex;
+import org.uitto.kryo.internal.CollectionContents;
+import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.FieldModel;
+
+/**
+ * Writes the values of one declared type as JSON from which SQL reads them exactly, and describes their
+ * {@link Column}. Only integers and finite doubles are JSON numbers, because a parser may round others. Not
+ * thread-safe.
+ */
+abstract class ColumnWriter {
+    private static final String TIMESTAMP_NS = "TIMESTAMP_NS";
+    private static final String TIMESTAMP = "TIMESTAMP";
+
+    /** The types whose text is their whole value, and for which SQL has no exact type. */
+    private static final Set<Class<?>> TEXTS = Set.of(String.class, Character.class, URI.class, Currency.class);
+
+    /** The types of the keys of an SQL map. Different keys of these have different texts. */
+    private static final Set<Class<?>> KEYS = Set.of(
+            String.class,
+            Character.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            UUID.class,
+            Currency.class);
+
+    private static final List<Class<?>> INTEGERS = List.of(Byte.class, Short.class, Integer.class, Long.class);
+    private static final List<String> INTEGER_TYPES = List.of("TINYINT", "SMALLINT", "INTEGER", "BIGINT");
+
+    /** The types that have held all values so far. */
+    final List<String> types;
+
+    private final Class<?> declared;
+
+    private ColumnWriter(Class<?> declared, List<String> types) {
+        this.declared = declared;
+        this.types = new ArrayList<>(types);
+    }
+
+    /** Appends a value, or throws an {@link IllegalArgumentException} if SQL cannot hold it. */
+    final void write(@Nullable Object value, StringBuilder json) {
+        if (value instanceof Optional<?> optional) {
+            write(optional.orElse(null), json);
+        } else if (value instanceof scala.Option<?> option) {
+            write(option.isEmpty() ? null : option.get(), json);
+        } else if (value == null) {
+            json.append("null");
+        } else if (!declared.isInstance(value)) {
+            throw undeclared(value);
+        } else if (json.length() > ExportWriter.MAX_LINE_CHARS) {
+            throw new IllegalArgumentException("its row exceeds " + ExportWriter.MAX_LINE_CHARS + " characters");
+        } else {
+            writePresent(value, json);
+        }
+    }
+
+    final IllegalArgumentException undeclared(Object value) {
+        return new IllegalArgumentException(
+                "it has a " + value.getClass().getName() + " where its class declares a " + declared.getName());
+    }
+
+    abstract void writePresent(Object value, StringBuilder json);
+
+    Column describe(String name) {
+        return new Column(name, List.copyOf(types), 0, 0, List.of());
+    }
+
+    static ColumnWriter of(Class<?> type) {
+        return of(DeclaredType.of(type), Set.of());
+    }
+
+    /** @param enclosing the classes whose fields are being described. A recursive type has no SQL type */
+    private static ColumnWriter of(DeclaredType declared, Set<Class<?>> enclosing) {
+        Class<?> type = MethodType.methodType(declared.raw()).wrap().returnType();
+        ColumnWriter scalar = scalarOf(type);
+        if (scalar != null) {
+            return scalar;
+        } else if (type == Optional.class || type == scala.Option.class) {
+            return of(declared.argument(0, 1), enclosing);
+        }
+        // The type arguments of an application's collection need not be those of its elements.
+        boolean isLibrary = ClassPathIndex.isLibraryClass(type);
+        boolean isMap = Map.class.isAssignableFrom(type) || scala.collection.Map.class.isAssignableFrom(type);
+        boolean isList =
+                Collection.class.isAssignableFrom(type) || scala.collection.Iterable.class.isAssignableFrom(type);
+        Class<?> key = declared.argument(0, 2).raw();
+        if (isLibrary && isMap && (KEYS.contains(key) || key.isEnum())) {
+            return new Entries(of(key), of(declared.argument(1, 2), enclosing));
+        } else if (type.isArray() || (isLibrary && isList && !isMap)) {
+            return new Elements(of(declared.argument(0, 1), enclosing));
+        } else if (!isMap && !isList && !enclosing.contains(type) && isStruct(type)) {
+            Struct struct = new Struct(type);
+            struct.addFieldsOf(type, value -> value, enclosing);
+            return struct;
+        }
+        return new Text(
+                Object.class,
+                List.of(Column.JSON),
+                value -> JsonWriter.toJson(value, declared, ExportWriter.MAX_LINE_CHARS));
+    }
+
+    private static boolean isStruct(Class<?> type) {
+        return ClassModel.of(type).isObject()
+                && !Modifier.isAbstract(type.getModifiers())
+                && !Throwable.class.isAssignableFrom(type)
+                && !ClassModel.of(type).serializedFields().isEmpty()
+                && ClassModel.subtypesOf(type).isEmpty();
+    }
+
+    private static @Nullable ColumnWriter scalarOf(Class<?> type) {
+        if (type == Boolean.class) {
+            return new Literal(type, List.of("BOOLEAN"));
+        } else if (INTEGERS.contains(type)) {
+            return new Literal(type, INTEGER_TYPES.subList(INTEGERS.indexOf(type), INTEGERS.size()));
+        } else if (type == Float.class || type == Double.class) {
+            return new Literal(type, type == Float.class ? List.of("FLOAT", "DOUBLE") : List.of("DOUBLE"));
+        } else if (type == BigDecimal.class || type == BigInteger.class) {
+            return new Decimal(type);
+        } else if (type == Instant.class || type == LocalDateTime.class || type == Date.class) {
+            return new Time(type, TIMESTAMP_NS, TIMESTAMP);
+        } else if (type == LocalDate.class) {
+            return new Time(type, "DATE");
+        } else if (type == LocalTime.class) {
+            return new Time(type, "TIME", "TIME_NS");
+        } else if (type == UUID.class) {
+            return new Text(type, List.of("UUID"), Object::toString);
+        } else if (type == byte[].class || type == ByteString.class) {
+            return new Text(
+                    type,
+                    List.of(Column.BLOB),
+                    value -> HexFormat.of()
+                            .withPrefix("\\x")
+                            .formatHex(value instanceof ByteString bytes ? bytes.toArrayUnsafe() : (byte[]) value));
+        } else if (type.isEnum()) {
+            return new Text(type, List.of(Column.TEXT), value -> ((Enum<?>) value).name());
+        }
+        boolean isText = TEXTS.contains(type) || (type.getPackageName().equals("java.time") && !type.isArray());
+        return isText ? new Text(type, List.of(Column.TEXT), Object::toString) : null;
+    }
+
+    private static final class Literal extends ColumnWriter {
+        Literal(Class<?> declared, List<String> types) {
+            super(declared, types);
+        }
+
+        @Override
+        void writePresent(Object value, StringBuilder json) {
+            if (value instanceof Double || value instanceof Float) {
+                double number = ((Number) value).doubleValue();
+                json.append(Double.isFinite(number) ? Double.toString(number) : "\"" + number + "\"");
+            } else {
+                json.append(value);
+            }
+        }
+    }
+
+    private static final class Text extends ColumnWriter {
+        private final Function<Object, String> toText;
+
+        Text(Class<?> declared, List<String> types, Function<Object, String> toText) {
+            super(declared, types);
+            this.toText = toText;
+        }
+
+        @Override
+        void writePresent(Object value, StringBuilder json) {
+            String text = toText.apply(value);
+            int start = json.length();
+            JsonWriter.appendString(json, text);
+            boolean hasEscapes = json.length() - start > text.length() + 2;
+            if (hasEscapes && text.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE)) {
+                throw new IllegalArgumentException("it has a text with an unpaired surrogate, which SQL cannot hold");
+            }
+        }
+    }
+
+    /** A class does not declare the scale of its decimals, so it is the highest of the values. */
+    private static final class Decimal extends ColumnWriter {
+        private int integerDigits;
+        private int scale;
+
+        Decimal(Class<?> declared) {
+            super(declared, List.of(Column.DECIMAL));
+        }
+
+        @Override
+        void writePresent(Object value, StringBuilder json) {
+            BigDecimal number = value instanceof BigInteger integer ? new BigDecimal(integer) : (BigDecimal) value;
+            long digits = Math.min(Column.MAX_DIGITS + 1, (long) number.precision() - number.scale());
+            integerDigits = (int) Math.max(integerDigits, digits);
+            scale = Math.max(scale, number.scale());
+            boolean fits = digits <= Column.MAX_DIGITS && number.scale() <= Column.MAX_DIGITS;
+            json.append('"')
+                    .append(fits ? number.toPlainString() : number.toString())
+                    .append('"');
+        }
+
+        @Override
+        Column describe(String name) {
+            return new Column(name, List.copyOf(types), integerDigits, scale, List.of());
+        }
+    }
+
+    /** Writes dates and times, instants in UTC. A value excludes the types that lack its range or its precision. */
+    private static final class Time extends ColumnWriter {
+        Time(Class<?> declared, String... types) {
+            super(declared, List.of(types));
+        }
+
+        @Override
+        @SuppressWarnings("JavaUtilDate")
+        void writePresent(Object value, StringBuilder json) {
+            Object time = value;
+            if (value instanceof Date date) {
+                time = date instanceof java.sql.Timestamp exact
+                        ? exact.toInstant()
+                        : Instant.ofEpochMilli(date.getTime());
+            }
+            if (time instanceof Instant instant && Math.abs(instant.getEpochSecond()) < 1L << 40) {
+                time = LocalDateTime.ofEpochSecond(instant.getEpochSecond(), instant.getNano(), ZoneOffset.UTC);
+            }
+            if (time instanceof LocalDateTime local) {
+                onYear(local.getYear());
+                onNanos(local.get(ChronoField.NANO_OF_SECOND));
+            } else if (time instanceof LocalDate date) {
+                onYear(date.getYear());
+            } else if (time instanceof LocalTime local) {
+                onNanos(local.get(ChronoField.NANO_OF_SECOND));
+            } else {
+                types.clear();
+            }
+            json.append('"').append(time).append('"');
+        }
+
+        private void onYear(int year) {
+            if (year < 1 || year > 9999) {
+                types.clear();
+            } else if (year < 1678 || year > 2261) {
+                types.remove(TIMESTAMP_NS);
+            }
+        }
+
+        private void onNanos(int nanos) {
+            if (nanos % 1_000 != 0) {
+                types.removeIf(type -> !type.endsWith("_NS"));
+            }
+        }
+    }
+
+    private static final class Elements extends ColumnWriter {
+        private final ColumnWriter element;
+
+        Elements(ColumnWriter element) {
+            super(Object.class, List.of(Column.LIST));
+            this.element = element;
+        }
+
+        @Override
+        void writePresent(Object value, StringBuilder json) {
+            Iterable<?> items = value.getClass().isArray()
+                    ? IntStream.range(0, Array.getLength(value))
+                            .mapToObj(i -> Array.get(value, i))
+                            .toList()
+                    : value instanceof Collection<?> collection ? collection : itemsOf(value);
+            String separator = "";
+            json.append('[');
+            for (Object item : items) {
+                element.write(item, json.append(separator));
+                separator = ",";
+            }
+            json.append(']');
+        }
+
+        @Override
+        Column describe(String name) {
+            return new Column(name, List.copyOf(types), 0, 0, List.of(element.describe("element")));
+        }
+    }
+
+    private static Iterable<?> itemsOf(Object container) {
+        CollectionContents contents = CollectionContents.of(container);
+        if (contents == null) {
+            throw new IllegalArgumentException(
+                    "the elements of its " + container.getClass().getName() + " are unknown");
+        }
+        return contents.items();
+    }
+
+    private static final class Entries extends ColumnWriter {
+        private final ColumnWriter keys;
+        private final ColumnWriter values;
+
+        Entries(ColumnWriter keys, ColumnWriter values) {
+            super(Object.class, List.of(Column.MAP));
+            this.keys = keys;
+            this.values = values;
+        }
+
+        @Override
+        void writePresent(Object map, StringBuilder json) {
+            String quote = keys instanceof Literal ? "\"" : "";
+            String separator = "";
+            json.append('{');
+            for (Object item : itemsOf(map)) {
+                Map.Entry<?, ?> entry = (Map.Entry<?, ?>) item;
+                if (entry.getKey() == null) {
+                    throw new IllegalArgumentException("it has a map with a null key, which SQL cannot hold");
+                }
+                keys.write(entry.getKey(), json.append(separator).append(quote));
+                values.write(entry.getValue(), json.append(quote).append(':'));
+                separator = ",";
+            }
+            json.append('}');
+        }
+
+        @Override
+        Column describe(String name) {
+            return new Column(name, List.copyOf(types), 0, 0, List.of(keys.describe("key"), values.describe("value")));
+        }
+    }
+
+    /** Writes an object with named fields. */
+    static final class Struct extends ColumnWriter {
+        /** @param prefix the JSON before its value */
+        private record Field(
+                String name, String prefix, Function<Object, @Nullable Object> getter, ColumnWriter writer) {}
+
+        private final Class<?> exactClass;
+        private final List<Field> fields = new ArrayList<>();
+
+        /** @param exactClass that of all values; {@code Object} if the caller checks it */
+        Struct(Class<?> exactClass) {
+            super(exactClass, List.of(Column.STRUCT));
+            this.exactClass = exactClass;
+        }
+
+        /** Adds a field. SQL ignores the case of names, so one that is taken gets a number, as in {@code id_1}. */
+        void add(String name, Function<Object, @Nullable Object> getter, ColumnWriter writer) {
+            String unique = name;
+            for (int number = 1; has(unique); number++) {
+                unique = name + "_" + number;
+            }
+            StringBuilder prefix = new StringBuilder(fields.isEmpty() ? "{" : ",");
+            JsonWriter.appendString(prefix, unique);
+            fields.add(new Field(unique, prefix.append(':').toString(), getter, writer));
+        }
+
+        private boolean has(String name) {
+            return fields.stream().anyMatch(field -> field.name().equalsIgnoreCase(name));
+        }
+
+        /** @param owner returns the object with these fields, given the value that is written */
+        void addFieldsOf(Class<?> type, Function<Object, Object> owner, Set<Class<?>> enclosing) {
+            Set<Class<?>> inner = new HashSet<>(enclosing);
+            inner.add(type);
+            for (FieldModel field : ClassModel.of(type).serializedFields()) {
+                add(
+                        field.name(),
+                        value -> field.read(owner.apply(value)),
+                        ColumnWriter.of(field.declaredType(), inner));
+            }
+        }
+
+        @Override
+        void writePresent(Object value, StringBuilder json) {
+            if (exactClass != Object.class && value.getClass() != exactClass) {
+                throw undeclared(value);
+            }
+            for (Field field : fields) {
+                field.writer().write(field.getter().apply(value), json.append(field.prefix()));
+            }
+            json.append('}');
+        }
+
+        @Override
+        Column describe(String name) {
+            return new Column(
+                    name,
+                    List.copyOf(types),
+                    0,
+                    0,
+                    fields.stream()
+                            .map(field -> field.writer().describe(field.name()))
+                            .toList());
+        }
+    }
+}

@@ -1,0 +1,324 @@
+package org.uitto.entity.internal.scan;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.concurrent.internal.StageResults;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.rebuild.RebuildClient;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.internal.scan.ScanMessage.Chunk;
+import org.uitto.entity.internal.scan.ScanMessage.End;
+import org.uitto.entity.internal.scan.ScanMessage.Fetch;
+import org.uitto.entity.internal.scan.ScanMessage.Format;
+import org.uitto.entity.internal.scan.ScanMessage.Open;
+import org.uitto.entity.internal.scan.ScanMessage.Opened;
+import org.uitto.entity.internal.scan.ScanMessage.Selection;
+import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicationException;
+
+/**
+ * Streams the entities of some types from held states, without their classes. The types of one log are from one
+ * moment, and so is each group of any other type. Needs protocol version 8. Thread-safe.
+ */
+public final class EntityScan {
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PENDING_DELAY = Duration.ofMillis(50);
+
+    /** A scan that can continue on another node waits only this long for a silent one. */
+    private static final Duration MAX_SILENCE_IF_RESUMABLE = Duration.ofSeconds(3);
+
+    private static final int MAX_RESUMES_WITHOUT_PROGRESS = 5;
+
+    /** The place and the time of a held state. {@code group} is a Raft group. */
+    public record Moment(String group, String node, Instant time) {}
+
+    /**
+     * Some lines of one entity type.
+     *
+     * @param omissionCount how many of them stand for an entity that cannot be read
+     * @param progress the share of the whole scan that is done after it, from 0 to 1
+     * @param shapes the columns of the rows since the last page that had some; see {@link RowWriter}
+     */
+    public record Page(
+            String type, Moment moment, List<String> lines, int omissionCount, double progress, List<Column> shapes) {}
+
+    private record Part(EntityTypeKey<?> key, Selection selection) {}
+
+    /** A page, and the position after it. */
+    private record Positioned(Page page, int slice, String afterId) {}
+
+    private final Function<EntityTypeKey<?>, EntityTypeRouter> routers;
+    private final List<EntityTypeKey<?>> keys;
+    private final EntityNode node;
+    private final RebuildClient client;
+
+    public EntityScan(Function<EntityTypeKey<?>, EntityTypeRouter> routers, List<EntityTypeKey<?>> keys) {
+        this.routers = routers;
+        this.keys = List.copyOf(keys);
+        EntityTypeRouter first = routers.apply(keys.get(0));
+        this.node = first.node();
+        this.client = new RebuildClient(first, keys.get(0));
+    }
+
+    /** Streams all entities. It fails if a state is released before its end. */
+    public Source<Page, NotUsed> all(Format format) {
+        return selected(format, "", ViewRange.ALL);
+    }
+
+    /** Like {@link #all}, for the entities that have a row in a range of a view. Each group is in the view's order. */
+    public Source<Page, NotUsed> selected(Format format, String view, ViewRange range) {
+        return Source.lazyCompletionStage(() -> plan(view, range))
+                .mapMaterializedValue(any -> NotUsed.getInstance())
+                .flatMapConcat(logs ->
+                        Source.from(logs).flatMapConcat(parts -> scan(parts, format, client.timeout, progressIn(logs))))
+                .map(Positioned::page);
+    }
+
+    /** Returns the Raft groups that have the types, each of which has its own moment. */
+    public CompletionStage<List<String>> logs() {
+        return plan("", ViewRange.ALL)
+                .thenApply(logs -> logs.stream()
+                        .map(parts -> node.raftGroupOf(parts.get(0).selection().group()))
+                        .toList());
+    }
+
+    /** Returns the parts of each Raft group. A count shows which log has a part. */
+    private CompletionStage<List<List<Part>>> plan(String view, ViewRange range) {
+        return StageResults.all(keys.stream()
+                        .map(key -> routers.apply(key)
+                                .count(client.timeout)
+                                .thenCompose(count -> routers.apply(key).confirm(client.timeout)))
+                        .toList())
+                .thenApply(layouts -> {
+                    Map<String, List<Part>> byLog = new LinkedHashMap<>();
+                    for (int i = 0; i < keys.size(); i++) {
+                        for (SliceRange slices : layouts.get(i).ranges()) {
+                            String group = slices.groupOf(keys.get(i));
+                            byLog.computeIfAbsent(node.raftGroupOf(group), first -> new ArrayList<>())
+                                    .add(new Part(
+                                            keys.get(i),
+                                            new Selection(
+                                                    group, slices.firstSlice(), "", slices.endSlice(), view, range)));
+                        }
+                    }
+                    return List.copyOf(byLog.values());
+                });
+    }
+
+    private static BiFunction<Part, Integer, Double> progressIn(List<List<Part>> logs) {
+        List<Part> all = logs.stream().flatMap(List::stream).toList();
+        return (part, slice) -> {
+            Selection own = part.selection();
+            double share = (double) (slice - own.firstSlice()) / (own.endSlice() - own.firstSlice());
+            return (all.indexOf(part) + share) / all.size();
+        };
+    }
+
+    /**
+     * Streams the entities of the first type in the order of their slices and ids. After a failure or a split it
+     * continues at another moment. An entity that exists throughout appears exactly once, and no other twice.
+     */
+    public Source<Page, NotUsed> resuming() {
+        return Source.lazySource(() -> {
+                    Position position = new Position();
+                    return Source.repeat(position)
+                            .takeWhile(Position::isBeforeEnd)
+                            .flatMapConcat(this::restOfGroup);
+                })
+                .mapMaterializedValue(any -> NotUsed.getInstance());
+    }
+
+    /** The progress of a scan that resumes. Used by one stream. */
+    private static final class Position {
+        volatile int slice;
+        volatile String afterId = "";
+        final AtomicInteger failureCount = new AtomicInteger();
+
+        boolean isBeforeEnd() {
+            return slice < EntityTypeKey.SLICES;
+        }
+
+        Page advance(Positioned next) {
+            slice = next.slice();
+            afterId = next.afterId();
+            failureCount.set(0);
+            return next.page();
+        }
+    }
+
+    /** Scans the rest of the group at a position, or a part of that. It fails only if no state can be held. */
+    private Source<Page, ?> restOfGroup(Position position) {
+        EntityTypeKey<?> key = keys.get(0);
+        return Source.lazyCompletionStageSource(() -> !position.isBeforeEnd()
+                ? completedFuture(Source.<Page>empty())
+                : routers.apply(key).ask(client.timeout, (layout, remaining) -> {
+                    SliceRange owner = layout.ranges().stream()
+                            .filter(range -> range.contains(position.slice))
+                            .findFirst()
+                            .orElseThrow();
+                    Selection rest = new Selection(
+                            owner.groupOf(key), position.slice, position.afterId, owner.endSlice(), "", ViewRange.ALL);
+                    List<Part> parts = List.of(new Part(key, rest));
+                    return open(parts, Format.EXPORT)
+                            .thenApply(opened -> pages(
+                                            parts,
+                                            opened,
+                                            MAX_SILENCE_IF_RESUMABLE,
+                                            (part, slice) -> (double) slice / EntityTypeKey.SLICES)
+                                    .map(position::advance)
+                                    .onErrorComplete(failure ->
+                                            position.failureCount.incrementAndGet() <= MAX_RESUMES_WITHOUT_PROGRESS));
+                }));
+    }
+
+    private Source<Positioned, ?> scan(
+            List<Part> parts, Format format, Duration maxSilence, BiFunction<Part, Integer, Double> progress) {
+        return Source.lazyCompletionStageSource(
+                () -> open(parts, format).thenApply(opened -> pages(parts, opened, maxSilence, progress)));
+    }
+
+    /** Holds the states on a follower, or else on the leader, where a lease read goes. */
+    private CompletionStage<Opened> open(List<Part> parts, Format format) {
+        List<Selection> selections = parts.stream().map(Part::selection).toList();
+        Function<Boolean, CompletionStage<Opened>> request =
+                needsFollower -> client.asOperator(token -> node.<Opened>query(
+                        selections.get(0).group(),
+                        needsFollower ? Consistency.linearizable() : Consistency.lease(),
+                        replyTo -> new Open<>(selections, format, needsFollower, token, replyTo),
+                        client.timeout));
+        return request.apply(true)
+                .exceptionallyCompose(failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected
+                                && !EntityTypeRouter.isMoved(failure)
+                        ? request.apply(false)
+                        : failedFuture(failure));
+    }
+
+    private Source<Positioned, NotUsed> pages(
+            List<Part> parts, Opened opened, Duration maxSilence, BiFunction<Part, Integer, Double> progress) {
+        Moment moment = new Moment(
+                node.raftGroupOf(parts.get(0).selection().group()),
+                opened.text(),
+                Instant.ofEpochMilli(opened.timeMillis()));
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        return Source.fromIterator(
+                        () -> LongStream.iterate(0, number -> number + 1).iterator())
+                .mapAsync(Fetch.WINDOW, number -> {
+                    ChunkRequest request = new ChunkRequest(opened, moment, number, maxSilence);
+                    request.send(Duration.ZERO);
+                    return request.result;
+                })
+                .map(
+                        chunk -> { // In order, so that a failure follows all earlier pages.
+                            if (chunk.status() != Status.FOUND) {
+                                throw new IllegalStateException(chunk.text());
+                            }
+                            return chunk;
+                        })
+                .takeWhile(chunk -> chunk.end() != End.SELECTION || chunk.selection() < parts.size() - 1, true)
+                .watchTermination((notUsed, done) -> {
+                    CompletionStageConverter.direct(done)
+                            .whenComplete((any, failure) -> opened.scanner()
+                                    .tell(new Fetch(
+                                            Fetch.CLOSE,
+                                            false,
+                                            opened.secret(),
+                                            node.system().ignoreRef())));
+                    return notUsed;
+                })
+                .mapConcat(chunk -> {
+                    text.writeBytes(chunk.bytes());
+                    if (chunk.end() == End.NOTHING) {
+                        return List.of();
+                    }
+                    Part part = parts.get(chunk.selection());
+                    boolean isLast = chunk.end() == End.SELECTION;
+                    int slice =
+                            isLast ? part.selection().endSlice() : part.key().sliceOf(chunk.text());
+                    Page page = new Page(
+                            part.key().name(),
+                            moment,
+                            linesOf(text.toString(UTF_8)),
+                            chunk.omissionCount(),
+                            progress.apply(
+                                    part,
+                                    isLast || part.selection().view().isEmpty()
+                                            ? slice
+                                            : part.selection().firstSlice()),
+                            chunk.shapes());
+                    text.reset();
+                    return List.of(new Positioned(page, slice, isLast ? "" : chunk.text()));
+                });
+    }
+
+    private static List<String> linesOf(String text) {
+        List<String> lines = new ArrayList<>();
+        for (int start = 0, end; (end = text.indexOf('\n', start)) >= 0; start = end + 1) {
+            lines.add(text.substring(start, end));
+        }
+        return lines;
+    }
+
+    /** Repeats the request for one chunk, until the node has been silent for too long. */
+    private final class ChunkRequest {
+        final CompletableFuture<Chunk> result = new CompletableFuture<>();
+        private final Opened opened;
+        private final Moment moment;
+        private final long number;
+        private final Duration maxSilence;
+
+        ChunkRequest(Opened opened, Moment moment, long number, Duration maxSilence) {
+            this.opened = opened;
+            this.moment = moment;
+            this.number = number;
+            this.maxSilence = maxSilence;
+        }
+
+        void send(Duration silence) {
+            CompletionStageConverter.direct(AskPattern.<Fetch, Chunk>ask(
+                            opened.scanner(),
+                            replyTo -> new Fetch(number, !silence.isZero(), opened.secret(), replyTo),
+                            FETCH_TIMEOUT.plus(silence), // A slow network needs more than the first timeout.
+                            node.system().scheduler()))
+                    .whenComplete((chunk, failure) -> {
+                        Duration longer = silence.multipliedBy(2).plus(FETCH_TIMEOUT);
+                        if (failure == null && chunk.status() == Status.PENDING) {
+                            node.schedule(PENDING_DELAY, () -> send(Duration.ZERO));
+                        } else if (failure == null) {
+                            result.complete(chunk);
+                        } else if (longer.compareTo(maxSilence) < 0) {
+                            send(longer);
+                        } else {
+                            result.complete(Chunk.of(
+                                    Status.UNAVAILABLE,
+                                    "Node " + moment.node() + " has stopped serving the read of " + moment.group()
+                                            + ": it is unreachable, or the reader has paused for a minute. Repeat it.",
+                                    0));
+                        }
+                    });
+        }
+    }
+}

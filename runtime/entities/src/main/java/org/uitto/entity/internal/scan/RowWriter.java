@@ -1,0 +1,85 @@
+package org.uitto.entity.internal.scan;
+
+import java.lang.reflect.Modifier;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.uitto.kryo.internal.ClassModel;
+
+/**
+ * Writes the states of one group as the rows of an SQL table. Each class of states has its own columns, its
+ * <em>shape</em>. A line is the number of the shape, followed by a JSON object. Not thread-safe.
+ */
+final class RowWriter {
+    private record Shape(int number, ColumnWriter.Struct columns) {}
+
+    private final Class<?> declared;
+    private final Map<Class<?>, Shape> shapes = new LinkedHashMap<>();
+
+    /** The declared class and its subclasses have shapes from the start, so that an empty table has columns. */
+    RowWriter(Class<?> declared) {
+        this.declared = declared;
+        shapeOf(Done.class);
+        if (declared != Object.class) {
+            Stream.concat(
+                            Stream.of(declared),
+                            ClassModel.isJdk(declared) || declared.isEnum()
+                                    ? Stream.empty()
+                                    : ClassModel.subtypesOf(declared).stream())
+                    .filter(type -> type.equals(declared)
+                            ? !Modifier.isAbstract(type.getModifiers()) || type.isEnum()
+                            : ClassModel.isConcrete(type))
+                    .forEach(this::shapeOf);
+        }
+    }
+
+    private Shape shapeOf(Class<?> type) {
+        Shape known = shapes.get(type);
+        if (known == null) {
+            known = new Shape(shapes.size(), columnsOf(type));
+            shapes.put(type, known);
+        }
+        return known;
+    }
+
+    /** The writer receives the id and the state as a map entry. {@link Done} stands for a null state. */
+    private ColumnWriter.Struct columnsOf(Class<?> type) {
+        ColumnWriter.Struct row = new ColumnWriter.Struct(Object.class);
+        Function<Object, Object> state = entity -> ((Map.Entry<?, ?>) entity).getValue();
+        row.add("id", entity -> ((Map.Entry<?, ?>) entity).getKey(), ColumnWriter.of(String.class));
+        if (type == Done.class) {
+            return row;
+        }
+        boolean hasFields = ClassModel.of(type).isObject() && !Throwable.class.isAssignableFrom(type);
+        if (hasFields && type != declared) {
+            row.add("class", entity -> type.getName(), ColumnWriter.of(String.class));
+        }
+        if (hasFields) {
+            row.addFieldsOf(type, state, Set.of());
+        } else {
+            row.add("state", state, ColumnWriter.of(type));
+        }
+        return row;
+    }
+
+    /** Appends a line. Throws an {@link IllegalArgumentException} after a part of it if SQL cannot hold a value. */
+    void add(String id, Object state, StringBuilder text) {
+        Shape shape = shapeOf(
+                state instanceof Done
+                        ? Done.class
+                        : state instanceof Enum<?> constant ? constant.getDeclaringClass() : state.getClass());
+        shape.columns().write(Map.entry(id, state), text.append(shape.number()));
+        text.append('\n');
+    }
+
+    /** Returns the shapes by their numbers, each as a struct. */
+    List<Column> shapes() {
+        return shapes.values().stream()
+                .map(shape -> shape.columns().describe(""))
+                .toList();
+    }
+}

@@ -1,0 +1,62 @@
+package org.uitto.entity.internal.scan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.scan.ScanMessage.Hold;
+import org.uitto.entity.internal.scan.ScanMessage.Open;
+import org.uitto.entity.internal.scan.ScanMessage.Opened;
+import org.uitto.entity.internal.scan.ScanMessage.Selection;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.platform.Platform;
+import org.uitto.replicated.internal.machine.RejectionException;
+import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.tls.internal.operator.OperatorAccess;
+
+/** Opens the scans of one replica, on its thread. */
+public record ScanHandler(StateMachineContext context, EntityNode node) {
+    /**
+     * Holds the selected states, and starts the actor that serves them.
+     *
+     * @param parts answers a {@link Hold} for each group
+     */
+    public Opened open(Open<?> request, boolean isLeader, BiFunction<String, Object, Object> parts) {
+        ActorSystem<?> system = context.system();
+        OperatorAccess access = OperatorAccess.get(system);
+        if (context.protocolVersion().getAsInt() < ProtocolVersion.EIGHTH) {
+            throw new RejectionException(Rejection.of(
+                    "A read of one moment needs protocol version 8. Update all nodes, then run \"uitto upgrade\"."));
+        } else if (request.needsFollower()
+                && (isLeader || !context.isStateTrusted().getAsBoolean())) {
+            // With this code, the proxy tries the other replicas.
+            throw new RejectionException(
+                    new Rejection(ErrorCode.VIEW_UNAVAILABLE, "No follower with a complete state has replied."));
+        } else if (!access.accepts(request.token())) {
+            return new Opened(Status.LOGIN_REQUIRED, system.address().toString(), system.ignoreRef(), "", 0);
+        }
+        List<HeldEntities> held = new ArrayList<>();
+        try {
+            for (Selection each : request.selections()) {
+                held.add((HeldEntities) parts.apply(each.group(), new Hold<>(each.endSlice())));
+            }
+            String secret = access.isRequired() ? UUID.randomUUID().toString() : "";
+            return new Opened(
+                    Status.FOUND,
+                    node.name(),
+                    node.spawn(
+                            Scanner.create(new ChunkWriter(system, request, held), secret),
+                            "uitto-scan-" + Long.toHexString(Platform.of(system).randomLong())),
+                    secret,
+                    context.clock().getAsLong());
+        } catch (RuntimeException e) {
+            held.forEach(HeldEntities::close);
+            throw e;
+        }
+    }
+}

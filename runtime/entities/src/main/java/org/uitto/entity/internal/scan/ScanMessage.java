@@ -1,0 +1,118 @@
+package org.uitto.entity.internal.scan;
+
+import java.util.List;
+import java.util.function.BiFunction;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.entity.EntityCommand;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Response;
+import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.machine.MultiPartRead;
+
+/** The messages of a scan, which streams a held state as lines of text. All need protocol version 8. */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+public interface ScanMessage {
+    /** The form of the lines. */
+    enum Format {
+        /** Those of {@code uitto export}. */
+        EXPORT,
+        /** The same, each with its entity type. */
+        EXPORT_WITH_TYPE,
+        /** Those of a {@link RowWriter}. */
+        ROWS,
+        /** None; only the {@link Chunk#shapes}. */
+        COLUMNS
+    }
+
+    /**
+     * The entities of one group that a scan reads.
+     *
+     * @param afterId the id in the first slice after which it starts; empty for none
+     * @param endSlice exclusive
+     * @param view the view whose {@code range} selects and orders the entities; empty for all
+     */
+    record Selection(String group, int firstSlice, String afterId, int endSlice, String view, ViewRange range) {}
+
+    /**
+     * Holds the states of some groups, which are one group or parts of one log. Only as a read of the first.
+     *
+     * @param needsFollower whether the leader refuses it
+     * @param token that of an operator's login at the receiving node, or empty
+     */
+    record Open<Command>(
+            List<Selection> selections, Format format, boolean needsFollower, String token, ActorRef<Opened> replyTo)
+            implements EntityCommand<Command>, MultiPartRead {
+        @Override
+        public Object withParts(BiFunction<String, Object, Object> parts) {
+            return new OpenInLog<>(this, parts);
+        }
+
+        /** Omits the token, which is a secret. */
+        @Override
+        public String toString() {
+            return "Open" + selections.stream().map(Selection::group).toList();
+        }
+    }
+
+    /** An {@link Open} with access to the other parts of its log. Never sent. */
+    record OpenInLog<Command>(Open<Command> request, BiFunction<String, Object, Object> parts)
+            implements EntityCommand<Command> {}
+
+    /** Makes a group reply with its {@link HeldEntities}, if it owns the slices before {@code endSlice}. Never sent. */
+    record Hold<Command>(int endSlice) implements EntityCommand<Command> {}
+
+    /**
+     * The reply to {@link Open}.
+     *
+     * @param text the name of the node, or its address if it asks for a login
+     * @param secret proves the login in each {@link Fetch}
+     * @param timeMillis the moment of the state, by the node's clock
+     */
+    record Opened(Status status, String text, ActorRef<Fetch> scanner, String secret, long timeMillis)
+            implements Response {
+        @Override
+        public String toString() {
+            return "Opened[" + text + "]";
+        }
+    }
+
+    /**
+     * Requests a chunk. It may be repeated until {@link #WINDOW} later ones have been requested.
+     *
+     * @param number 0-based, or {@link #CLOSE}
+     * @param isRepeat whether the last request has timed out. A chunk that is not ready is then pending at once
+     */
+    record Fetch(long number, boolean isRepeat, String secret, ActorRef<Chunk> replyTo) implements KryoSerializable {
+        static final int WINDOW = 4;
+        static final long CLOSE = -1;
+
+        @Override
+        public String toString() {
+            return "Fetch[" + number + "]";
+        }
+    }
+
+    /**
+     * A part of a page of lines in UTF-8. The other components describe the whole page.
+     *
+     * @param text the id of the page's last entity, or the reason for a refusal
+     * @param selection the index of the page's {@link Selection}; their number after the last page
+     * @param omissionCount how many lines stand for an entity that cannot be read
+     * @param shapes the columns of the rows, in the last chunk of a selection; see {@link RowWriter}
+     */
+    record Chunk(
+            Status status, String text, int selection, byte[] bytes, End end, int omissionCount, List<Column> shapes)
+            implements Response {
+        static Chunk of(Status status, String text, int selection) {
+            return new Chunk(status, text, selection, new byte[0], End.NOTHING, 0, List.of());
+        }
+    }
+
+    /** The largest unit that ends with a chunk. */
+    enum End {
+        NOTHING,
+        PAGE,
+        SELECTION
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Holds a committed state on a replica, and reads it on other threads: for exports, SQL and large procedures. See
+ * docs/internals/mechanisms/held-states.md.
+ */
+@NullMarked
+package org.uitto.entity.internal.scan;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,238 @@
+package org.uitto.sql.internal;
+
+import java.nio.file.Path;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.duckdb.DuckDBConnection;
+import org.duckdb.DuckDBDriver;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.scan.Column;
+import org.uitto.text.internal.Durations;
+import org.uitto.tools.sql.SqlDatabase;
+import org.uitto.tools.sql.SqlDatabase.Field;
+import org.uitto.tools.sql.SqlFailure;
+
+/** A DuckDB database that is only in memory, and never loads an extension. */
+final class DuckDb implements SqlDatabase {
+    /** DuckDB writes these numbers without quotes, which is not JSON. The first alternative skips strings. */
+    private static final Pattern NOT_FINITE = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|(-?Infinity|NaN)");
+
+    private interface Action<T> {
+        T run() throws SQLException;
+    }
+
+    private final Limits limits;
+    private final DuckDBConnection connection;
+    private @Nullable TableLoader loader;
+
+    DuckDb(Limits limits) throws SQLException {
+        Properties settings = new Properties();
+        settings.setProperty("autoinstall_known_extensions", "false");
+        settings.setProperty("autoload_known_extensions", "false");
+        settings.setProperty("temp_directory", ""); // A killed process would leave a copy there.
+        if (limits.memoryBytes() > 0) {
+            settings.setProperty("memory_limit", limits.memoryBytes() + "B");
+        }
+        this.limits = limits;
+        this.connection = (DuckDBConnection) new DuckDBDriver().connect("jdbc:duckdb:", settings);
+        execute("SET GLOBAL TimeZone = 'UTC'");
+        execute("SET GLOBAL Calendar = 'gregorian'"); // The default depends on the locale.
+        // The only type with nanoseconds that DuckDB's functions take has no zone, and cannot be compared with one that
+        // has.
+        execute("CREATE TEMPORARY MACRO now() AS get_current_timestamp()::TIMESTAMP");
+        if (limits.isRestricted()) {
+            execute("SET enable_external_access = false");
+        }
+        execute("SET lock_configuration = true");
+    }
+
+    static String literal(String text) {
+        return "'" + text.replace("'", "''") + "'";
+    }
+
+    private void execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private <T> T attempt(Action<T> action) {
+        try {
+            return action.run();
+        } catch (SQLException e) {
+            String message = String.valueOf(e.getMessage());
+            if (message.contains("Out of Memory")
+                    || message.contains("could not allocate")
+                    || message.contains("failed to allocate")) {
+                throw new SqlFailure(
+                        "The copy and the query need more memory than " + limits.memoryOption()
+                                + " allows. Raise it, or name fewer tables. "
+                                + message.lines().findFirst().orElse(""),
+                        e);
+            }
+            // The operator has not written the statement around the query.
+            throw new SqlFailure(message.contains(" query('") ? message.split("\\s*\nLINE \\d", 2)[0] : message, e);
+        }
+    }
+
+    private void run(String... statements) {
+        for (String sql : statements) {
+            attempt(() -> {
+                execute(sql);
+                return sql;
+            });
+        }
+    }
+
+    @Override
+    public Set<String> tablesIn(String query) {
+        return attempt(() -> {
+            try (Statement statement = connection.createStatement();
+                    ResultSet tree =
+                            statement.executeQuery("SELECT json_serialize_sql(" + literal(query) + ")::VARCHAR")) {
+                tree.next();
+                return QueryCheck.tablesIn(tree.getString(1), limits.isRestricted());
+            }
+        });
+    }
+
+    @Override
+    public void add(List<String> lines, List<Column> shapes) {
+        attempt(() -> {
+            if (loader == null) {
+                loader = new TableLoader(connection);
+            }
+            loader.add(lines, shapes);
+            return loader;
+        });
+    }
+
+    @Override
+    public Column createTable(String name) {
+        Column columns = attempt(() -> Objects.requireNonNull(loader).finish(name));
+        loader = null;
+        return columns;
+    }
+
+    @Override
+    public List<Field> fieldsOf(String query) {
+        var unused = tablesIn(query); // Preparing several statements would run all but the last.
+        return attempt(() -> {
+            try (PreparedStatement statement = connection.prepareStatement(query)) {
+                ResultSetMetaData result = statement.getMetaData();
+                List<Field> fields = new ArrayList<>();
+                for (int i = 1; i <= result.getColumnCount(); i++) {
+                    fields.add(new Field(result.getColumnName(i), result.getColumnTypeName(i)));
+                }
+                return fields;
+            }
+        });
+    }
+
+    /** Returns a query with an expression for each column of another, which it receives as {@code #1} and so on. */
+    private String mapColumns(String query, BiFunction<Field, String, String> expression) {
+        List<Field> fields = fieldsOf(query);
+        return IntStream.range(0, fields.size())
+                .mapToObj(i -> expression.apply(fields.get(i), "#" + (i + 1)))
+                .collect(Collectors.joining(", ", "SELECT ", " FROM query(" + literal(query) + ")"));
+    }
+
+    /** DuckDB formats the cells, because JDBC would convert times to the local zone. */
+    @Override
+    public void query(
+            String query, boolean isJson, Optional<ResultLimits> resultLimits, Consumer<List<@Nullable String>> rows) {
+        String sql = mapColumns(query, (field, column) -> {
+                    boolean isJsonAlready = field.type().matches("JSON|DECIMAL\\([\\d, ]*\\)");
+                    String text = (isJson && !isJsonAlready ? "to_json(" + column + ")" : column) + "::VARCHAR";
+                    return resultLimits
+                            .map(limit -> "left(" + text + ", " + (limit.charCount() + 1) + ")")
+                            .orElse(text);
+                })
+                + resultLimits.map(limit -> " LIMIT " + limit.rowCount()).orElse("");
+        attempt(() -> {
+            try (Statement statement = connection.createStatement()) {
+                statement.setQueryTimeout(resultLimits
+                        .map(limit -> (int) limit.time().toSeconds())
+                        .orElse(0));
+                try (ResultSet result = statement.executeQuery(sql)) {
+                    int count = result.getMetaData().getColumnCount();
+                    while (result.next()) {
+                        List<@Nullable String> row = new ArrayList<>(count);
+                        for (int i = 1; i <= count; i++) {
+                            String cell = result.getString(i);
+                            row.add(
+                                    cell == null
+                                            ? null
+                                            : isJson ? withQuotedNumbers(cell) : shortened(cell, resultLimits));
+                        }
+                        rows.accept(row);
+                    }
+                }
+            } catch (SQLException e) {
+                if (resultLimits.isPresent() && String.valueOf(e.getMessage()).startsWith("INTERRUPT")) {
+                    throw new SqlFailure(
+                            "The query takes longer than "
+                                    + Durations.format(resultLimits.get().time())
+                                    + ". \"uitto sql\" has no such limit.",
+                            e);
+                }
+                throw e;
+            }
+            return sql;
+        });
+    }
+
+    private static String shortened(String cell, Optional<ResultLimits> limits) {
+        int max = limits.map(ResultLimits::charCount).orElse(Integer.MAX_VALUE);
+        return cell.length() <= max || cell.codePointCount(0, cell.length()) <= max
+                ? cell
+                : cell.substring(0, cell.offsetByCodePoints(0, max)) + "\u2026";
+    }
+
+    private static String withQuotedNumbers(String json) {
+        return !json.contains("NaN") && !json.contains("Infinity")
+                ? json
+                : NOT_FINITE.matcher(json).replaceAll(match -> match.group(1) == null ? "$0" : "\"$0\"");
+    }
+
+    /** Parquet has no integer of 128 bits, such as a sum, and DuckDB would write it as a double. */
+    @Override
+    public void writeParquet(String query, Path file) {
+        String exact = mapColumns(query, (field, column) -> {
+            String type = field.type().replaceAll("\\bU?HUGEINT\\b(?=$|[,)\\[])", "DECIMAL(38,0)");
+            return (type.equals(field.type()) ? column : "CAST(" + column + " AS " + type + ")") + " AS "
+                    + SqlDatabase.identifier(field.name());
+        });
+        run("COPY (" + exact + ") TO " + literal(file.toAbsolutePath().toString()) + " (FORMAT parquet)");
+    }
+
+    @Override
+    public void writeDatabase(Path file) {
+        run(
+                "ATTACH " + literal(file.toAbsolutePath().toString()) + " AS \"uitto file\" (TYPE duckdb)",
+                "COPY FROM DATABASE memory TO \"uitto file\"",
+                "DETACH \"uitto file\"");
+    }
+
+    @Override
+    public void close() {
+        attempt(() -> {
+            connection.close(); // Also closes the appender of an incomplete table.
+            return connection;
+        });
+    }
+}

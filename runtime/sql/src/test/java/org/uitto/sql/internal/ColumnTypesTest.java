@@ -1,0 +1,333 @@
+package org.uitto.sql.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.entity.Entity;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.sql.internal.Nodes.Run;
+
+/** SQL returns what {@link Records} returns, for each type of field. */
+@Tag("thorough")
+class ColumnTypesTest {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(com.fasterxml.jackson.databind.DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+
+    enum Color {
+        RED,
+        GREEN
+    }
+
+    sealed interface Payment extends KryoSerializable {}
+
+    record Cash(BigDecimal amount, String note) implements Payment {}
+
+    record Card(BigDecimal amount, long note, String number) implements Payment {}
+
+    record Tree(int value, List<Tree> children) implements KryoSerializable {}
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Part(BigDecimal price, byte[] bytes, Instant at, Payment payment) implements KryoSerializable {}
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Everything(
+            String id,
+            boolean flag,
+            byte tiny,
+            short small,
+            int number,
+            long large,
+            float single,
+            double real,
+            char letter,
+            String text,
+            String likeADate,
+            @Nullable Integer missing,
+            Optional<String> maybe,
+            BigDecimal money,
+            BigInteger huge,
+            UUID uuid,
+            Color color,
+            Instant instant,
+            LocalDate day,
+            LocalTime time,
+            LocalDateTime local,
+            OffsetDateTime zoned,
+            Duration duration,
+            byte[] bytes,
+            List<Part> parts,
+            Set<Color> colors,
+            long[] array,
+            Map<String, Double> byName,
+            Map<Integer, List<String>> byNumber,
+            Payment payment,
+            Tree tree)
+            implements KryoSerializable {}
+
+    record Extreme(BigDecimal money, Instant never, Instant late, LocalTime fine) implements KryoSerializable {}
+
+    private static final EntityTypeKey<RecordCommand<Everything>> EVERYTHING = RecordBehavior.typeKey("Everything");
+    private static final EntityTypeKey<RecordCommand<Extreme>> EXTREME = RecordBehavior.typeKey("Extreme");
+    private static final EntityTypeKey<RecordCommand<Payment>> PAYMENT = RecordBehavior.typeKey("Payment");
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final Random random = new Random(115);
+
+    private Nodes start(String settings) throws IOException {
+        return new Nodes(
+                folder,
+                settings,
+                sharding -> {
+                    sharding.init(Entity.of(EVERYTHING, context -> new RecordBehavior<Everything>(context) {}));
+                    sharding.init(Entity.of(EXTREME, context -> new RecordBehavior<Extreme>(context) {}));
+                    sharding.init(Entity.of(PAYMENT, context -> new RecordBehavior<Payment>(context) {}));
+                },
+                "a");
+    }
+
+    @SafeVarargs
+    private <T> T oneOf(T... values) {
+        return values[random.nextInt(values.length)];
+    }
+
+    private String text() {
+        return IntStream.range(0, random.nextInt(5))
+                .mapToObj(i -> oneOf("a", "'", "\"", "\\", "\0", "\n", "ä", "😀", "NaN", "null", "\\x41", " ", "{"))
+                .collect(Collectors.joining());
+    }
+
+    private BigDecimal money() {
+        return new BigDecimal(new BigInteger(70, random).subtract(BigInteger.TWO.pow(69)), random.nextInt(-3, 12));
+    }
+
+    private double real() {
+        return oneOf(
+                Double.longBitsToDouble(random.nextLong()),
+                0.1,
+                Double.NaN,
+                Double.NEGATIVE_INFINITY,
+                Double.MIN_VALUE);
+    }
+
+    private Instant instant() {
+        return Instant.ofEpochSecond(
+                random.nextLong(-9_000_000_000L, 9_000_000_000L), oneOf(0, random.nextInt(1_000_000_000)));
+    }
+
+    private byte[] bytes() {
+        byte[] bytes = new byte[random.nextInt(4)];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    private <T> List<T> some(Supplier<T> element) {
+        return Stream.generate(element).limit(random.nextInt(3)).toList();
+    }
+
+    private Everything generate() {
+        Supplier<Payment> payment =
+                () -> oneOf(new Cash(money(), text()), new Card(money(), random.nextLong(), text()));
+        return new Everything(
+                text(),
+                random.nextBoolean(),
+                (byte) random.nextInt(),
+                (short) random.nextInt(),
+                random.nextInt(),
+                oneOf(random.nextLong(), Long.MIN_VALUE, Long.MAX_VALUE),
+                Float.intBitsToFloat(random.nextInt()),
+                real(),
+                oneOf('a', '\0', 'ä'),
+                text(),
+                "2026-01-01",
+                random.nextBoolean() ? null : 1,
+                oneOf(Optional.empty(), Optional.of(text())),
+                money(),
+                new BigInteger(120, random),
+                new UUID(random.nextLong(), random.nextLong()),
+                oneOf(Color.values()),
+                instant(),
+                LocalDate.ofEpochDay(random.nextInt(-700_000, 2_900_000)),
+                LocalTime.ofSecondOfDay(oneOf(0, random.nextInt(86_400))),
+                LocalDateTime.ofInstant(oneOf(instant(), Instant.EPOCH), ZoneOffset.UTC),
+                instant().atOffset(ZoneOffset.ofHours(2)),
+                Duration.ofNanos(random.nextLong()),
+                bytes(),
+                some(() -> new Part(money(), bytes(), instant(), payment.get())),
+                Set.of(oneOf(Color.values())),
+                random.longs(random.nextInt(3)).toArray(),
+                Map.of(text(), real(), "A", 1.0),
+                Map.of(random.nextInt(), some(this::text)),
+                payment.get(),
+                new Tree(1, some(() -> new Tree(2, List.of()))));
+    }
+
+    @Test
+    void returnsEachGeneratedValueExactly() throws IOException, ReflectiveOperationException {
+        try (Nodes nodes = start("uitto.entities.groups = 3")) {
+            nodes.create(
+                    EVERYTHING,
+                    IntStream.range(0, 300).boxed().collect(Collectors.toMap(i -> text() + i, i -> generate())));
+            Map<String, Everything> records =
+                    nodes.records(EVERYTHING).blocking().all();
+
+            Run run = nodes.run("sql", "from Everything", "--json");
+
+            assertEquals(records.size(), run.lines().size());
+            assertTrue(!run.err().contains("is text"), run::err);
+            for (String line : run.lines()) {
+                JsonNode row = JSON.readTree(line);
+                Everything record =
+                        Objects.requireNonNull(records.get(row.get("id").asText()), line);
+                for (RecordComponent field : Everything.class.getRecordComponents()) {
+                    assertSameValue(
+                            field.getAccessor().invoke(record),
+                            row.get(field.getName().equals("id") ? "id_1" : field.getName()));
+                }
+            }
+            assertEquals(
+                    "VARCHAR VARCHAR BOOLEAN TINYINT SMALLINT INTEGER BIGINT FLOAT DOUBLE VARCHAR VARCHAR VARCHAR INTEGER VARCHAR"
+                            + " DECIMAL(38,11) DECIMAL(38,0) UUID VARCHAR TIMESTAMP_NS DATE TIME TIMESTAMP_NS VARCHAR VARCHAR BLOB"
+                            + " STRUCT(price DECIMAL(38,11), bytes BLOB, \"at\" TIMESTAMP_NS, payment VARCHAR)[] VARCHAR[] BIGINT[]"
+                            + " MAP(VARCHAR, DOUBLE) MAP(INTEGER, VARCHAR[]) JSON STRUCT(\"value\" INTEGER, children VARCHAR[])",
+                    JSON.readTree(nodes.run(
+                                            "sql",
+                                            "select string_agg(column_type, ' ') as types from (describe Everything)",
+                                            "--json")
+                                    .out())
+                            .get("types")
+                            .asText());
+        }
+    }
+
+    private static void assertSameValue(@Nullable Object value, JsonNode cell)
+            throws IOException, ReflectiveOperationException {
+        String text = cell.asText();
+        if (value instanceof Optional<?> optional) {
+            assertSameValue(optional.orElse(null), cell);
+        } else if (value == null) {
+            assertTrue(cell.isNull(), cell::toString);
+        } else if (value instanceof Double || value instanceof Float) {
+            assertEquals(((Number) value).doubleValue(), Double.parseDouble(text));
+        } else if (value instanceof Number) {
+            assertEquals(0, new BigDecimal(value.toString()).compareTo(cell.decimalValue()), value + " " + cell);
+        } else if (value instanceof Instant || value instanceof LocalDateTime) {
+            LocalDateTime time = LocalDateTime.parse(text.replace(' ', 'T'));
+            assertEquals(value, value instanceof Instant ? time.toInstant(ZoneOffset.UTC) : time);
+        } else if (value instanceof LocalTime) {
+            assertEquals(value, LocalTime.parse(text));
+        } else if (value instanceof byte[] bytes) {
+            String latin = Pattern.compile("\\\\x(..)")
+                    .matcher(text)
+                    .replaceAll(escape ->
+                            Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
+            assertEquals(new String(bytes, StandardCharsets.ISO_8859_1), latin);
+        } else if (value instanceof long[] array) {
+            assertSameValue(Arrays.stream(array).boxed().toList(), cell);
+        } else if (value instanceof Collection<?> elements) {
+            assertEquals(elements.size(), cell.size());
+            Iterator<JsonNode> cells = cell.elements();
+            for (Object element : elements) {
+                assertSameValue(element, cells.next());
+            }
+        } else if (value instanceof Map<?, ?> map) {
+            assertEquals(map.size(), cell.size());
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                assertSameValue(entry.getValue(), cell.get(entry.getKey().toString()));
+            }
+        } else if (value instanceof Record) {
+            JsonNode object = cell.isTextual() ? JSON.readTree(text) : cell;
+            assertEquals(
+                    value instanceof Payment ? value.getClass().getName() : "",
+                    object.path("@class").asText());
+            for (RecordComponent field : value.getClass().getRecordComponents()) {
+                assertSameValue(field.getAccessor().invoke(value), object.get(field.getName()));
+            }
+        } else {
+            assertEquals(value.toString(), text);
+        }
+    }
+
+    @Test
+    void takesAWiderTypeOrTextInsteadOfRounding() throws IOException {
+        try (Nodes nodes = start("uitto.entities.groups = 2")) {
+            Instant late = Instant.parse("9999-12-31T23:59:59.999999Z");
+            nodes.create(
+                    EXTREME,
+                    Map.of(
+                            "1", new Extreme(new BigDecimal("1e30"), Instant.MAX, late, LocalTime.MAX),
+                            "2", new Extreme(new BigDecimal("1e-10"), Instant.EPOCH, Instant.EPOCH, LocalTime.NOON)));
+
+            Run run = nodes.run("sql", "select *, typeof(late) as type from Extreme where id = '1'", "--json");
+
+            assertEquals(
+                    List.of(
+                            "{\"id\":\"1\",\"money\":\"1" + "0".repeat(30) + "\",\"never\":\"" + Instant.MAX
+                                    + "\",\"late\":\"9999-12-31 23:59:59.999999\",\"fine\":\"23:59:59.999999999\",\"type\":\"TIMESTAMP\"}"),
+                    run.lines());
+            assertTrue(
+                    run.err().contains("Extreme.money is text") && run.err().contains("Extreme.never is text"),
+                    run::err);
+        }
+    }
+
+    @Test
+    void hasTheFieldsOfAllClassesOfAState() throws IOException {
+        try (Nodes nodes = start(Nodes.SHARED_LOG)) {
+            nodes.records(PAYMENT).blocking().get("1");
+            assertEquals(
+                    List.of("\"id\",\"class\",\"amount\",\"note\",\"number\""),
+                    nodes.run("sql", "from Payment", "--csv").lines());
+            nodes.create(
+                    PAYMENT,
+                    Map.of("1", new Cash(new BigDecimal("0.125"), "tip"), "2", new Card(BigDecimal.TEN, 7, "4242")));
+
+            assertEquals(
+                    List.of(
+                            "\"1\",\"" + Cash.class.getName() + "\",0.125,\"tip\",",
+                            "\"2\",\"" + Card.class.getName() + "\",10.000,\"7\",\"4242\""),
+                    nodes.run("sql", "from Payment order by id", "--csv")
+                            .lines()
+                            .subList(1, 3));
+        }
+    }
+}

@@ -108,6 +108,7 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
         return (state, command) -> handle(Optional.ofNullable(state), command);
     }
 
+    /** Create, Delete and a Replace without conditions must use only the presence of the value; see PlainRecords. */
     private Effect<Changed<T>, T> handle(Optional<T> stored, RecordCommand<T> command) {
         if (command instanceof Get<T> get) {
             return Effect().reply(get.replyTo(), current(stored));
@@ -130,7 +131,7 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
             return commit(stored, commit);
         }
         Replace<T> replace = (Replace<T>) command;
-        Optional<Reply<T>> conflict = conflict(current(stored), replace.version(), replace.received());
+        Optional<Reply<T>> conflict = conflict(stored, replace.version(), replace.received());
         return conflict.isPresent()
                 ? Effect().reply(replace.replyTo(), conflict.get())
                 : Effect().persist(changedTo(replace.value())).thenReply(replace.replyTo(), Replaced::new);
@@ -139,7 +140,7 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
     private Effect<Changed<T>, T> commit(Optional<T> stored, Commit<T> commit) {
         Optional<Reply<T>> conflict = commit.isPut() && stored.isEmpty()
                 ? Optional.empty()
-                : conflict(current(stored), commit.versionWithoutMark(), commit.received());
+                : conflict(stored, commit.versionWithoutMark(), commit.received());
         return conflict.isPresent()
                 ? Effect().reply(commit.replyTo(), pendingIfPresent(stored, conflict.get()))
                 : Effect()
@@ -160,13 +161,14 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
     }
 
     /** Returns the reply to a value that was not computed from a complete copy of the current one; empty if it was. */
-    private Optional<Reply<T>> conflict(Current<T> current, String version, Optional<T> received) {
-        if (current.value().isEmpty()
-                || !(version.equals(Replace.ANY_VERSION) || current.version().equals(version))) {
-            return Optional.of(current);
-        } else if (received.isPresent() && !hasSameContents(current.value(), received)) {
+    private Optional<Reply<T>> conflict(Optional<T> stored, String version, Optional<T> received) {
+        if (stored.isEmpty()
+                || !(version.equals(Replace.ANY_VERSION)
+                        || current(stored).version().equals(version))) {
+            return Optional.of(current(stored));
+        } else if (received.isPresent() && !hasSameContents(stored, received)) {
             return Optional.of(new CopyDiffers<>(
-                    current, new RecordFields(current.value().get().getClass()).paths()));
+                    current(stored), new RecordFields(stored.get().getClass()).paths()));
         }
         return Optional.empty();
     }

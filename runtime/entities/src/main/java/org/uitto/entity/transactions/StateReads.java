@@ -18,6 +18,7 @@ import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.Unique;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.host.PlainRecords;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -39,14 +40,6 @@ import org.uitto.replicated.internal.protocol.Rejection;
 final class StateReads implements Reads {
     /** The version of each record. No copy can lack a field, because the replica's own classes have read it. */
     static final String VERSION = "";
-
-    /** Whether a behavior stores records as they are: it extends {@link RecordBehavior}, and overrides nothing. */
-    private static final ClassValue<Boolean> IS_PLAIN = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return type.getSuperclass() == RecordBehavior.class && type.getDeclaredMethods().length == 0;
-        }
-    };
 
     /** @param behavior null in a rehearsal */
     private record Part(
@@ -109,8 +102,8 @@ final class StateReads implements Reads {
         List<RecordCommand.Current<?>> values = new ArrayList<>(ids.size());
         for (int i = 0; i < ids.size(); i++) {
             EntityRecord record = records.get(i);
-            boolean needsBehavior =
-                    record instanceof FailedEntityRecord || (part.behavior != null && !IS_PLAIN.get(part.behavior));
+            boolean needsBehavior = record instanceof FailedEntityRecord
+                    || (part.behavior != null && !PlainRecords.isPlain(part.behavior));
             Optional<?> value = needsBehavior
                     ? ((RecordCommand.Current<?>) source.read(getOf(part, ids.get(i)))).value()
                     : valueOf(type, ids.get(i), record);

@@ -225,6 +225,14 @@ final class ActiveEntityCache<Command> {
         return new EntityInstance<>(actor, behaviors.apply(actor), guard);
     }
 
+    EntityActor<Command> passiveActor(String id) {
+        return new EntityActor<>(system, id, null);
+    }
+
+    ReplicatedBehavior<Command, ?, ?> newBehavior(EntityActor<Command> actor) {
+        return behaviors.apply(actor);
+    }
+
     /** Calls a pure function with the state of {@code record}, and leaves the cache unchanged. */
     Object compute(String id, EntityRecord record, Function<Object, Object> function)
             throws KryoSerializationException {
@@ -347,6 +355,16 @@ final class ActiveEntityCache<Command> {
         EntityRecord record = new EntityRecord(
                 instance.runner().toSnapshot(applied.state()), applied.event().sequenceNr());
         passivate(record);
+        return record;
+    }
+
+    /** Returns the record of a {@linkplain PlainRecords plain} entity, which stays out of the cache. */
+    EntityRecord passivated(String id, Object value, long sequenceNr) {
+        EntityRecord record = new EntityRecord(observed(value), sequenceNr);
+        passivate(record);
+        if (views != null && !defersRows) {
+            record.setViewRows(views.rowsOf(id, function -> function.apply(guard.copyOf(value))));
+        }
         return record;
     }
 

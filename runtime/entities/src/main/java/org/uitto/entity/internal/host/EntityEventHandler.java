@@ -23,6 +23,7 @@ import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.entity.internal.storage.ImportOffset;
 import org.uitto.entity.internal.storage.MovePage;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.records.RecordBehavior;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
@@ -42,6 +43,7 @@ final class EntityEventHandler<Command> {
     private final ActiveEntityCache<Command> active;
     private final EntityFailures<Command> failures;
     private BiConsumer<Long, MovePage> onCopied = (moveId, page) -> {};
+    final PlainRecords<Command> plain;
 
     /** @param versions receives how the stored states and events that are read differ from the classes */
     EntityEventHandler(
@@ -53,6 +55,7 @@ final class EntityEventHandler<Command> {
         this.key = key;
         this.codec = codec;
         this.active = active;
+        this.plain = new PlainRecords<>(key, codec, active);
         this.failures = new EntityFailures<>(
                 key,
                 codec,
@@ -197,6 +200,15 @@ final class EntityEventHandler<Command> {
             EntityTable entities, int slice, @Nullable EntityRecord record, EntityEvent event) {
         String id = event.entityId();
         if (event instanceof Happened happened) {
+            if (happened.event() instanceof RecordBehavior.Changed<?> changed && plain.includes(id, record)) {
+                return withValue(
+                        entities,
+                        slice,
+                        id,
+                        record,
+                        changed,
+                        happened.numbered().sequenceNr());
+            }
             ActiveEntity<Command> before = active.activate(record, id);
             AppliedEvent<Object> applied = before.instance().runner().apply(before.life(), happened.numbered());
             return applied.endsLife()
@@ -212,6 +224,22 @@ final class EntityEventHandler<Command> {
             return entities.with(slice, id, record, active.withTimes(id, record, times));
         }
         return entities;
+    }
+
+    /** Returns the table after the event of a {@linkplain PlainRecords plain} record. */
+    EntityTable withValue(
+            EntityTable entities,
+            int slice,
+            String id,
+            @Nullable EntityRecord record,
+            RecordBehavior.Changed<?> changed,
+            long sequenceNr) {
+        if (changed.value().isEmpty()) {
+            return without(entities, slice, id, record);
+        }
+        failures.onRemoved(id);
+        return entities.with(
+                slice, id, record, active.passivated(id, changed.value().get(), sequenceNr));
     }
 
     private EntityTable without(EntityTable entities, int slice, String id, @Nullable EntityRecord record) {

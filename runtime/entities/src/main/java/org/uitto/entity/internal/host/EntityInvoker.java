@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
@@ -17,15 +19,22 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.entity.internal.timers.TimerOwner;
+import org.uitto.entity.records.RecordBehavior.Changed;
+import org.uitto.entity.records.RecordCommand;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
+import org.uitto.replicated.Effect;
+import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
+import org.uitto.replicated.internal.codec.SerializedEvent;
 import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.KeyedCall;
 import org.uitto.replicated.internal.machine.StateMachineContext;
@@ -39,6 +48,7 @@ final class EntityInvoker<Command> {
     private final GroupCount groupCount;
     private final EventAndStateRoundTripCheck roundTrips;
     private final StateMachineContext context;
+    private final MutableStateCopier guard;
 
     /** The data that the store has skipped since the replica last asked. */
     private final VersionDifferences<Omission> differences;
@@ -55,11 +65,13 @@ final class EntityInvoker<Command> {
             EntityTypeKey<Command> key,
             EntityEventHandler<Command> events,
             GroupCount groupCount,
+            MutableStateCopier guard,
             VersionDifferences<Omission> differences) {
         this.context = context;
         this.key = key;
         this.events = events;
         this.groupCount = groupCount;
+        this.guard = guard;
         this.differences = differences;
         this.overwrites = new OverwriteCheck(KryoCodec.get(context.system()));
 
@@ -118,17 +130,73 @@ final class EntityInvoker<Command> {
         }
     }
 
-    private void requireHighestVersions(
-            String id, Object message, ActivationHandler.Source source, List<AppliedEvent<Object>> events) {
+    private void requireHighestVersions(String id, Object message, ActivationHandler.Source source, Stream<?> events) {
         boolean isAdmitted = source == ActivationHandler.Source.CLIENT || source == ActivationHandler.Source.STASH;
-        overwrites
-                .refusalOfWrite(
-                        message,
-                        isAdmitted,
-                        events.stream().map(applied -> applied.event().event()))
-                .ifPresent(refusal -> {
-                    throw context.outdatedVersion("Entity " + id + " of " + key.name(), refusal);
-                });
+        overwrites.refusalOfWrite(message, isAdmitted, events).ifPresent(refusal -> {
+            throw context.outdatedVersion("Entity " + id + " of " + key.name(), refusal);
+        });
+    }
+
+    /** Handles a client's command or read for a {@linkplain PlainRecords plain} record; null for any other entity. */
+    @Nullable
+    Decision<EntityEvent, EntityTable> handlePlain(EntityTable entities, String id, Object received) {
+        KeyedCall call = received instanceof KeyedCall keyed ? keyed : null;
+        Object message = call == null ? received : call.message();
+        if (!(message instanceof RecordCommand)
+                || (call != null && call.repeat() != null)
+                || groupCount.isPending(entities)
+                || !entities.mailboxOf(id).isEmpty()) {
+            return null;
+        }
+        EntityRecord found = entities.findOwned(key, id);
+        Effect<Changed<?>, Object> effect = events.plain.handle(id, found, message);
+        if (effect == null) {
+            return null;
+        }
+        var reply = (PostCommitSideEffect.Reply<Object>) Inside.steps(effect).get(0);
+        if (!Inside.events(effect).isEmpty()) {
+            return change(
+                    entities,
+                    id,
+                    found,
+                    message,
+                    guard.detached(Inside.events(effect).get(0)),
+                    reply);
+        }
+        events.failures().onRemoved(id);
+        List<Step> steps = List.of(Step.Reply.of(reply.replyTo(), () -> reply.messageFor(Done.getInstance())));
+        return Decision.<EntityEvent, EntityTable>of(entities, steps).consumed();
+    }
+
+    /** Makes the checks of an {@link Invocation}, and logs the same event. */
+    private Decision<EntityEvent, EntityTable> change(
+            EntityTable entities,
+            String id,
+            @Nullable EntityRecord found,
+            Object message,
+            Changed<?> changed,
+            PostCommitSideEffect.Reply<Object> reply) {
+        SerializedEvent serialized = roundTrips.asStored(changed) instanceof SerializedEvent own ? own : null;
+        Changed<?> readBack = serialized == null ? changed : (Changed<?>) serialized.readBack();
+        Object value = readBack.value().orElse(null);
+        if (found != null && message instanceof RequiresAllFields) {
+            requireCompleteState(id);
+            requireHighestVersions(id, message, ActivationHandler.Source.CLIENT, Stream.of(changed));
+        }
+        roundTrips.require(List.of(changed), value);
+
+        NumberedEvent event = NumberedEvent.of(found == null ? 1 : found.sequenceNr() + 1, changed);
+        if (serialized != null && context.storage() != null) {
+            event = event.withBytes(serialized.bytes());
+        }
+        int slice = key.sliceOf(id);
+        EntityTable after = events.withValue(entities, slice, id, found, readBack, event.sequenceNr());
+        Step step = Step.Reply.of(
+                reply.replyTo(), () -> reply.messageFor(value == null ? Done.getInstance() : guard.copyOf(value)));
+        Decision<EntityEvent, EntityTable> decision = Decision.<EntityEvent, EntityTable>of(entities, List.of(step))
+                .consumed()
+                .withEvents(List.of(new Happened(id, event)), after.withOwnEvent(slice, id));
+        return value == null ? decision.withEndOfLife() : decision;
     }
 
     /** The handling of one command by one entity. */
@@ -214,7 +282,11 @@ final class EntityInvoker<Command> {
                             || (instance.runner().isDurableState()
                                     && !own.events().get(0).endsLife()))) {
                 requireCompleteState(id);
-                requireHighestVersions(id, message, source, own.events());
+                requireHighestVersions(
+                        id,
+                        message,
+                        source,
+                        own.events().stream().map(applied -> applied.event().event()));
             }
             if (stashable instanceof FiredTimer timer) {
                 times = timer.recordIn(times, own.has(Step.Control.STASH) && context.hasFifthVersion());

@@ -140,7 +140,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         this.holds = new HoldRegistry(key, context.system(), definition.inspector::storedStateClass);
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(
-                context, key, events, groupCount, store.versions().differences());
+                context, key, events, groupCount, guard, store.versions().differences());
         this.timers = new EntityTimers<>(key, invoker::startForTimer, events::speculate, context.clock());
         this.importer = new EntityImporter<>(key, invoker, effects, events);
         this.splits = new SplitHandler(key, effects, setup.splits(), context.protocolVersion());
@@ -244,11 +244,14 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             return moves.onMeasure(entities, query, views);
         } else if (command instanceof MoveCommand.SendChunk<Command> query) {
             return moves.onSendChunk(entities, query, invoker.restoreIdsIn(entities));
+        } else if (command instanceof ShardingEnvelope<Command> envelope) {
+            String id = counted(envelope);
+            Decision<EntityEvent, EntityTable> plain = invoker.handlePlain(entities, id, envelope.message());
+            return plain != null
+                    ? plain
+                    : invoker.startPassive(entities, id).handle(envelope.message(), ActivationHandler.Source.CLIENT);
         }
-        return command instanceof ShardingEnvelope<Command> envelope
-                ? invoker.startPassive(entities, counted(envelope))
-                        .handle(envelope.message(), ActivationHandler.Source.CLIENT)
-                : EntityCommands.handle(this, entities, command);
+        return EntityCommands.handle(this, entities, command);
     }
 
     private Decision<EntityEvent, EntityTable> onScan(
@@ -333,8 +336,14 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         if (envelope.message() instanceof StartEntity) {
             return leader == null ? Decision.none(entities) : leader.start(entities, counted(envelope));
         }
-        return invoker.startForClient(entities, counted(envelope))
-                .handle(envelope.message(), ActivationHandler.Source.CLIENT);
+        String id = counted(envelope);
+        boolean needsActivation = definition.activation.remembers()
+                || definition.activation.stopMessage().isPresent();
+        Decision<EntityEvent, EntityTable> plain =
+                needsActivation ? null : invoker.handlePlain(entities, id, envelope.message());
+        return plain != null
+                ? plain
+                : invoker.startForClient(entities, id).handle(envelope.message(), ActivationHandler.Source.CLIENT);
     }
 
     Decision<EntityEvent, EntityTable> onActivation(EntityTable entities, ActivationCommand<Command> own) {

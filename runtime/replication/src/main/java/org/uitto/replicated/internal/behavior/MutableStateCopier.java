@@ -157,6 +157,16 @@ public final class MutableStateCopier {
         return isLarge && !isChangedInPlace && !isSampled(message) ? state : copy(state, type);
     }
 
+    /** Returns a private copy of a state of any class, or the state itself if it is immutable. */
+    public Object copyOf(Object state) {
+        return forCall(state, DeclaredType.UNKNOWN, null);
+    }
+
+    /** Like {@link #freeze}, for a value that no handler receives. */
+    public <T> T detached(T value) {
+        return freeze(value, DeclaredType.UNKNOWN, part -> !isOfUnitTest, null);
+    }
+
     private boolean isSampled(@Nullable Object message) {
         if (message == null) {
             return false;

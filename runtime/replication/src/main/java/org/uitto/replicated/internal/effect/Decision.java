@@ -92,6 +92,10 @@ public record Decision<Event, State>(
         return new Decision<>(events, state, messages, steps, isConsumed, growth, barrier, count, endsLife);
     }
 
+    public Decision<Event, State> consumed() {
+        return new Decision<>(events, state, messages, steps, true, growth, barrier, maxPendingCount, endsLife);
+    }
+
     public Decision<Event, State> withEndOfLife() {
         return new Decision<>(events, state, messages, steps, isConsumed, growth, barrier, maxPendingCount, true);
     }

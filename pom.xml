@@ -70,6 +70,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <pekko-management.version>1.1.1</pekko-management.version>
+    <commons-csv.version>1.14.1</commons-csv.version>
     <h2.version>2.4.240</h2.version>
     <postgresql.version>42.7.15</postgresql.version>
     <grpc.version>1.85.1</grpc.version>

@@ -32,9 +32,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.concurrent.internal.StageFailures;
@@ -111,7 +112,40 @@ class TransactionProcessesTest {
     /** The owner that gets pets and is deleted. No number is used again, so an orphan stays until the end. */
     private final AtomicInteger currentOwner = new AtomicInteger();
 
+    private volatile boolean usesProcedures;
     private volatile boolean isStopping;
+
+    record Audit() implements Procedure<List<Long>> {
+        @Override
+        public List<Long> run(Transaction tx) {
+            return IntStream.range(0, 4)
+                    .mapToObj(i -> tx.entityRefFor(i % 2 == 0 ? Account.KEY : Account.PORTED, "a" + i))
+                    .map(account -> tx.<Account.Command, Long>read(account, Account.GetBalance::new))
+                    .toList();
+        }
+    }
+
+    record AddPet(String owner, String id) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            boolean isAdded =
+                    tx.get(Owner.KEY, owner).isPresent() && tx.get(Pet.KEY, id).isEmpty();
+            if (isAdded) {
+                tx.create(Pet.KEY, id, new Pet(owner, id));
+            }
+            return isAdded;
+        }
+    }
+
+    /** Deletes an owner once it has pets. */
+    record Cascade(String owner) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            Set<String> ids = tx.list(tx.query(Pet.BY_OWNER).prefix(owner)).keySet();
+            ids.forEach(pet -> tx.delete(Pet.KEY, pet));
+            return !ids.isEmpty() && tx.delete(Owner.KEY, owner);
+        }
+    }
 
     @AfterEach
     void stop() {
@@ -122,8 +156,10 @@ class TransactionProcessesTest {
         joined(client.getWhenTerminated());
     }
 
-    @Test
-    void killsLeaveNoOrphanAndNoHalfTransfer() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void killsLeaveNoOrphanAndNoHalfTransfer(boolean procedures) throws IOException {
+        usesProcedures = procedures;
         start(NODES);
         waitAtMost(TIMEOUT).until(() -> attempt(this::openAccounts));
         repeat("cascade", this::createAndDeleteOwner);
@@ -159,7 +195,7 @@ class TransactionProcessesTest {
         assertEquals(
                 TOTAL,
                 accounts.stream().mapToLong(TransactionCluster::balanceOf).sum());
-        assertTrue(repeatedCascadeCount.get() > 0, "no insert has raced with a cascade");
+        assertTrue(usesProcedures || repeatedCascadeCount.get() > 0, "no insert has raced with a cascade");
         System.out.println(workers.stream()
                         .map(worker -> worker.name() + " " + worker.successCount())
                         .toList() + ", " + repeatedCascadeCount + " repeated cascades, " + unavailableCount
@@ -198,9 +234,8 @@ class TransactionProcessesTest {
     }
 
     private boolean audit() {
-        List<Long> balances = transactions.run(tx -> accounts.stream()
-                .map(account -> tx.<Account.Command, Long>read(account, Account.GetBalance::new))
-                .toList());
+        List<Long> balances =
+                usesProcedures ? transactions.blocking().read(new Audit()) : transactions.run(new Audit()::run);
         assertEquals(TOTAL, balances.stream().mapToLong(Long::longValue).sum(), balances::toString);
         assertFalse(balances.stream().anyMatch(balance -> balance < 0), balances::toString);
         allowedTransferCount.set(TRANSFERS_PER_AUDIT);
@@ -211,14 +246,8 @@ class TransactionProcessesTest {
     private boolean addPet() {
         String owner = "o" + currentOwner.get();
         String id = owner + "/" + ThreadLocalRandom.current().nextInt(MAX_PETS_PER_OWNER);
-        return transactions.run(tx -> {
-            boolean isAdded =
-                    tx.get(Owner.KEY, owner).isPresent() && tx.get(Pet.KEY, id).isEmpty();
-            if (isAdded) {
-                tx.create(Pet.KEY, id, new Pet(owner, id));
-            }
-            return isAdded;
-        });
+        AddPet add = new AddPet(owner, id);
+        return usesProcedures ? transactions.blocking().call(add) : transactions.run(add::run);
     }
 
     private boolean createAndDeleteOwner() {
@@ -226,17 +255,19 @@ class TransactionProcessesTest {
         owners.create(owner, new Owner(owner + "@example.com"));
         boolean isDeleted = false;
         while (!isDeleted && !isStopping) {
-            AtomicInteger attemptCount = new AtomicInteger();
-            isDeleted = transactions.run(tx -> {
-                attemptCount.incrementAndGet();
-                Set<String> ids =
-                        tx.list(pets.query(Pet.BY_OWNER).prefix(owner)).keySet();
-                ids.forEach(pet -> tx.delete(Pet.KEY, pet));
-                return !ids.isEmpty() && tx.delete(Owner.KEY, owner);
-            });
-            repeatedCascadeCount.addAndGet(attemptCount.get() - 1);
+            isDeleted = usesProcedures ? transactions.blocking().call(new Cascade(owner)) : runCascade(owner);
         }
         return isDeleted && deletedOwners.add(owner);
+    }
+
+    private boolean runCascade(String owner) {
+        AtomicInteger attemptCount = new AtomicInteger();
+        boolean isDeleted = transactions.run(tx -> {
+            attemptCount.incrementAndGet();
+            return new Cascade(owner).run(tx);
+        });
+        repeatedCascadeCount.addAndGet(attemptCount.get() - 1);
+        return isDeleted;
     }
 
     private void repeat(String name, BooleanSupplier transaction) {

@@ -349,6 +349,21 @@ class RealProcessesTest {
 
     @Tag("long")
     @Test
+    void benchMeasuresEveryOperationOfASharedLog() throws IOException {
+        CommandRun run = CommandRun.of("bench", "--records", "12000", "--warmup", "0", "--seconds", "1", "--json");
+
+        assertEquals(0, run.exitCode(), run.out() + run.err());
+        JsonNode figures = new ObjectMapper().readTree(run.out());
+        for (String phase : List.of("plain", "snapshot", "backup", "erasure", "rolling_update")) {
+            assertTrue(figures.get(phase + "_writes_per_second").asLong() > 0, run.out());
+        }
+        for (String step : List.of("load", "export", "new_replica", "restart", "restore")) {
+            assertTrue(figures.get(step + "_s").asDouble() > 0, run.out());
+        }
+    }
+
+    @Tag("long")
+    @Test
     void benchBreaksDownTheLatencyOfASingleCommand() throws IOException {
         CommandRun run = CommandRun.of("bench", "--lone", "--warmup", "1", "--seconds", "1", "--json");
 

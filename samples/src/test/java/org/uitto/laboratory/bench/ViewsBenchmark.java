@@ -268,7 +268,7 @@ public final class ViewsBenchmark {
                 build.seconds(),
                 build.secondHalfSeconds(),
                 build.peakMebibytes(),
-                workloadOf(type).heapMebibytes(cluster.nodes().get(0)));
+                NodeFootprint.heapMebibytes(cluster, cluster.nodes().get(0)));
         awaitCaughtUp();
         return build;
     }

@@ -1,5 +1,6 @@
 package org.uitto.laboratory.bench;
 
+import java.util.Objects;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -57,6 +58,16 @@ public final class BenchCommand implements Callable<Integer> {
                         "Creates COUNT entities of 100 bytes on one node in four steps, and measures the time, a snapshot"
                                 + " and the heap at each step, and then a restart.")
         private int entityGrowth;
+
+        @Option(
+                names = "--records",
+                split = ",",
+                paramLabel = "COUNT",
+                description =
+                        "Measures one shared log with COUNT records, a view and a unique key, in each --store (default: disk): writes, memory,"
+                                + " backup, export, erasure, a new replica, a rolling update, a restart and a restore. With several counts, it"
+                                + " prints the ratios to the first.")
+        private List<Integer> records = new ArrayList<>();
 
         @Option(
                 names = "--move",
@@ -152,7 +163,7 @@ public final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "disk|heap",
             description =
-                    "Measures the --entities in this store: random and hot writes, memory, restart, failover and a split."
+                    "The store of the --records. Or measures the --entities in this store: random and hot writes, memory, restart, failover and a split."
                             + " With disk, nodes have 1 GiB of heap. disk,heap measures both, and prints the ratios.")
     private List<EntitiesBench.Store> stores = new ArrayList<>();
 
@@ -175,7 +186,9 @@ public final class BenchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException, TimeoutException, IOException {
         check();
         PrintWriter out = spec.commandLine().getOut();
-        if (!stores.isEmpty()) {
+        if (!alternative.records.isEmpty()) {
+            return measureRecords(out);
+        } else if (!stores.isEmpty()) {
             measureStores(out);
             return ExitCode.OK;
         }
@@ -224,6 +237,35 @@ public final class BenchCommand implements Callable<Integer> {
             }
             print(out, ratios);
         }
+    }
+
+    private int measureRecords(PrintWriter out)
+            throws InterruptedException, ExecutionException, TimeoutException, IOException {
+        boolean hasFailures = false;
+        for (EntitiesBench.Store store : stores.isEmpty() ? List.of(EntitiesBench.Store.DISK) : stores) {
+            List<Map<String, Object>> results = new ArrayList<>();
+            for (int count : alternative.records) {
+                try (Benchmark bench = new RecordsBench(count, store)) {
+                    Map<String, Object> figures = bench.measure(warmupTime(), measureTime());
+                    results.add(figures);
+                    print(out, figures);
+                    hasFailures |= figures.keySet().stream()
+                            .anyMatch(name -> name.endsWith("_failures") && !Objects.equals(figures.get(name), 0L));
+                }
+            }
+            results.stream().skip(1).forEach(figures -> print(out, ratios(figures, results.get(0))));
+        }
+        return hasFailures ? ExitCode.FAILED : ExitCode.OK;
+    }
+
+    private static Map<String, Object> ratios(Map<String, Object> figures, Map<String, Object> base) {
+        Map<String, Object> ratios = new LinkedHashMap<>();
+        figures.forEach((name, value) -> {
+            if (value instanceof Number own && base.get(name) instanceof Number other && other.doubleValue() > 0) {
+                ratios.put(name + "_ratio", Math.round(100 * own.doubleValue() / other.doubleValue()) / 100.0);
+            }
+        });
+        return ratios;
     }
 
     private Duration measureTime() {
@@ -330,8 +372,10 @@ public final class BenchCommand implements Callable<Integer> {
             throw invalid("--groups must be from 1 to 10000.");
         } else if (alternative.entities < 0 || alternative.entities > maxEntities) {
             throw invalid("--entities must be from 1 to 50000000, or to 500000000 with --store disk.");
-        } else if (!stores.isEmpty() && alternative.entities == 0) {
-            throw invalid("--store requires --entities.");
+        } else if (!stores.isEmpty() && alternative.entities == 0 && alternative.records.isEmpty()) {
+            throw invalid("--store requires --entities or --records.");
+        } else if (alternative.records.stream().anyMatch(count -> count < 2 || count > 500_000_000)) {
+            throw invalid("--records: each must be from 2 to 500000000.");
         } else if (alternative.entityGrowth < 0 || alternative.entityGrowth > 100_000_000) {
             throw invalid("--entity-growth must be from 1 to 100000000.");
         } else if (alternative.move < 0 || alternative.move > 100_000_000) {

@@ -268,7 +268,7 @@ final class EntitiesBench implements Benchmark {
     private int heapMebibytes() throws IOException, InterruptedException {
         int max = 0;
         for (String node : cluster.nodes()) {
-            max = Math.max(max, entities.heapMebibytes(node));
+            max = Math.max(max, NodeFootprint.heapMebibytes(cluster, node));
         }
         return max;
     }

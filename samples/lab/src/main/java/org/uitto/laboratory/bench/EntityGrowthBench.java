@@ -23,9 +23,6 @@ final class EntityGrowthBench implements Benchmark {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** Without it, the arrays that the log keeps for reuse would be measured as live. */
-    private static final String CLEAR_SOFT_REFERENCES = "-XX:SoftRefLRUPolicyMSPerMB=0";
-
     private final int count;
     private final Consumer<Map<String, Object>> progress;
     private final LocalCluster cluster;
@@ -37,7 +34,7 @@ final class EntityGrowthBench implements Benchmark {
         this.progress = progress;
         this.count = count;
         List<String> javaOptions = new ArrayList<>(EntitiesBench.javaOptions(count));
-        javaOptions.add(CLEAR_SOFT_REFERENCES);
+        javaOptions.add(NodeFootprint.CLEAR_SOFT_REFERENCES);
         this.cluster = LocalCluster.create(
                 SampleActor.LEAVES, new LocalCluster.Options("", javaOptions).at(() -> List.of(NODE)));
         this.run = new Run(cluster, System.err::println);
@@ -63,7 +60,7 @@ final class EntityGrowthBench implements Benchmark {
             figures.put("entities", target);
             figures.put("create_s", run.seconds());
             figures.put("snapshot_s", snapshotSeconds());
-            figures.put("heap_mib", entities.heapMebibytes(NODE));
+            figures.put("heap_mib", NodeFootprint.heapMebibytes(cluster, NODE));
             progress.accept(figures);
         }
         cluster.kill(NODE);

@@ -34,7 +34,6 @@ final class EntityWorkload {
     private static final int REPLIES_IN_FLIGHT = 8;
     private static final int ENTITIES_PER_REPORT = 2_000_000;
 
-    private static final Pattern AFTER_GC = Pattern.compile("Pause Full .*->([0-9]+)M\\(");
     private static final long MIN_HEAP_MIB = 2048;
     private static final long BASE_HEAP_MIB = 512;
     private static final long HEAP_BYTES_PER_ENTITY = 400;
@@ -136,21 +135,5 @@ final class EntityWorkload {
                             + cluster.lastOutput(),
                     firstFailure.get());
         }
-    }
-
-    /** Returns the heap use of {@code node}, which must run with {@link GcPauses#OPTION}, after a full GC. */
-    int heapMebibytes(String node) throws IOException, InterruptedException {
-        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        new ProcessBuilder(jcmd.toString(), Long.toString(cluster.pid(node)), "GC.run")
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .waitFor();
-        int last = 0;
-        for (String line : Files.readAllLines(cluster.outputOf(node))) {
-            Matcher after = AFTER_GC.matcher(line);
-            last = after.find() ? Integer.parseInt(after.group(1)) : last;
-        }
-        return last;
     }
 }

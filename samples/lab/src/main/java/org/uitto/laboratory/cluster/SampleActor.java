@@ -1,5 +1,6 @@
 package org.uitto.laboratory.cluster;
 
+import org.uitto.laboratory.workload.UserRecord;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
@@ -36,7 +37,9 @@ public enum SampleActor {
     /** Chat rooms, with a web page. */
     CHAT("chat-rooms"),
     /** A key-value store of strings, with one entity for each key. */
-    KV_ENTITIES(KeyEntities.TYPE.group());
+    KV_ENTITIES(KeyEntities.TYPE.group()),
+    /** Records with a view and a unique key. */
+    USERS(UserRecord.KEY.group());
 
     private final String id;
 
@@ -67,6 +70,7 @@ public enum SampleActor {
             case LEAVES -> ClusterSharding.get(system).init(Entity.of(TextEntity.KEY, context -> new TextEntity()));
             case KV_ENTITIES ->
                 ClusterSharding.get(system).init(Entity.of(KeyEntities.TYPE, context -> new KeyedStore()));
+            case USERS -> UserRecord.init(system);
             case ETCD, REDIS, CHAT -> {} // Their servers start the replicas.
         }
     }

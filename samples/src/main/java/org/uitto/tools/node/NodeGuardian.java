@@ -1,5 +1,6 @@
 package org.uitto.tools.node;
 
+import org.uitto.replicated.internal.shared.SharedLog;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.nio.file.Path;
@@ -162,7 +163,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
     }
 
     private Behavior<Input> onChanged(RoleChanged change) {
-        if (actors.stream().noneMatch(actor -> actor.id().equals(change.group().value()))) {
+        String group = change.group().value();
+        if (!group.startsWith(SharedLog.PREFIX) && actors.stream().noneMatch(actor -> actor.id().equals(group))) {
             return this; // A chat room, of which there may be many.
         } else if (change.role() == Role.HALTED) {
             return pollStatus(); // Only the status has the reason.
@@ -181,7 +183,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
         boolean sameLeader =
                 change.leader().isEmpty() || (last != null && last.leader().equals(change.leader()));
         if (!sameRole || !sameLeader || (last != null && change.role() == Role.LEADER)) {
-            print(groupPrefix(change.group().value()) + describe(change));
+            print(groupPrefix(group) + describe(change));
         }
         return this;
     }

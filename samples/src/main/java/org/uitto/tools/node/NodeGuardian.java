@@ -1,6 +1,5 @@
 package org.uitto.tools.node;
 
-import org.uitto.replicated.internal.shared.SharedLog;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.nio.file.Path;
@@ -32,6 +31,7 @@ import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.samples.etcd.EmbeddedEtcd;
@@ -164,7 +164,8 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
 
     private Behavior<Input> onChanged(RoleChanged change) {
         String group = change.group().value();
-        if (!group.startsWith(SharedLog.PREFIX) && actors.stream().noneMatch(actor -> actor.id().equals(group))) {
+        if (!group.startsWith(SharedLog.PREFIX)
+                && actors.stream().noneMatch(actor -> actor.id().equals(group))) {
             return this; // A chat room, of which there may be many.
         } else if (change.role() == Role.HALTED) {
             return pollStatus(); // Only the status has the reason.

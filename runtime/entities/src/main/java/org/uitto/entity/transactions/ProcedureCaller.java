@@ -90,7 +90,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
             return result;
         }
         client.sender
-                .lookUpAmongSeveral(key.reading(Transact.Mode.CHECK, List.of()), deadline.remaining())
+                .lookUpAmongSeveral(client.onlyLog, key.reading(Transact.Mode.CHECK, List.of()), deadline.remaining())
                 .whenCompleteAsync(
                         (stored, failure) -> {
                             if (failure == null) {

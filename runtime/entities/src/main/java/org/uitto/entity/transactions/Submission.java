@@ -20,7 +20,7 @@ record Submission<Reply>(
     /** Completes the call with the outcome of its key, or else runs {@code next}. */
     void unlessStored(boolean isFresh, Runnable next) {
         client.sender
-                .lookUp(key.reading(Transact.Mode.CHECK, List.of()), isFresh, timeout)
+                .lookUp(client.onlyLog, key.reading(Transact.Mode.CHECK, List.of()), isFresh, timeout)
                 .whenCompleteAsync(
                         (stored, failure) -> {
                             if (failure != null) {

@@ -3,6 +3,7 @@ package org.uitto.entity.transactions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -56,12 +57,15 @@ final class TransactionClient implements Extension {
     final ResultCodec resultsOnReplicas;
 
     /** Starts at random, so that the calls of different processes do not share mailboxes. */
-    final AtomicLong callNumbers = new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 40));
+    final AtomicLong callNumbers;
 
     /** The entity types that the calls which a replica has served have used so far. */
-    final Map<ProcedureCaller.Kind, List<EntityTypeKey<?>>> typesOfCalls = new ConcurrentHashMap<>();
+    final Map<ProcedureCaller.Kind, List<EntityTypeKey<?>>> typesOfCalls;
 
-    final EntityTurns turns = new EntityTurns();
+    /** The group of the only log that the transactions may use; empty for any. */
+    final Optional<String> onlyLog;
+
+    final EntityTurns turns;
     final Executor callbacks;
     private final ActorRef<Object> noReplyTo;
     private final BiConsumer<CompletableFuture<?>, Duration> waiter;
@@ -84,6 +88,30 @@ final class TransactionClient implements Extension {
         this.counters = TransactionCounters.of(system);
         this.callbacks = system.classicSystem().dispatchers().lookup("uitto.callback-dispatcher");
         this.noReplyTo = system.ignoreRef();
+        this.callNumbers = new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 40));
+        this.typesOfCalls = new ConcurrentHashMap<>();
+        this.turns = new EntityTurns();
+        this.onlyLog = Optional.empty();
+    }
+
+    /** Creates a client for one log that shares all state with another, so that their requests stay in order. */
+    TransactionClient(TransactionClient shared, String log) {
+        this.node = shared.node;
+        this.waiter = shared.waiter;
+        this.sharding = shared.sharding;
+        this.defaultTimeout = shared.defaultTimeout;
+        this.sender = shared.sender;
+        this.results = shared.results;
+        this.resultsOnReplicas = shared.resultsOnReplicas;
+        this.kryo = shared.kryo;
+        this.procedures = shared.procedures;
+        this.counters = shared.counters;
+        this.callbacks = shared.callbacks;
+        this.noReplyTo = shared.noReplyTo;
+        this.callNumbers = shared.callNumbers;
+        this.typesOfCalls = shared.typesOfCalls;
+        this.turns = shared.turns;
+        this.onlyLog = Optional.of(log);
     }
 
     /** Returns the reply-to reference of a step. The leader takes the reply from the handler's effect. */
@@ -92,7 +120,7 @@ final class TransactionClient implements Extension {
     }
 
     TransactionStep step(EntityTypeKey<?> type, EntityCommand<?> command) {
-        return new TransactionStep(sharding.groupsOf(type), type, command);
+        return new TransactionStep(sharding.groupsOf(type), type, command, onlyLog);
     }
 
     /** Waits for at most {@code limit}, and returns whether {@code future} is complete. A simulation runs other code on this thread meanwhile. */

@@ -65,7 +65,8 @@ final class TransactionRun<R> {
     private @Nullable TransactionOutcome lookUp(boolean isFresh) {
         return key.isPresent()
                 ? client.awaitRead(
-                                client.sender.lookUp(key.reading(Transact.Mode.CHECK, List.of()), isFresh, timeout),
+                                client.sender.lookUp(
+                                        client.onlyLog, key.reading(Transact.Mode.CHECK, List.of()), isFresh, timeout),
                                 timeout)
                         .orElse(null)
                 : null;
@@ -138,7 +139,7 @@ final class TransactionRun<R> {
         var header = key.committing(reads.hashes, writes, result, client.results);
         return client.await(
                 steps.isEmpty()
-                        ? client.sender.sendKey(header, timeout)
+                        ? client.sender.sendKey(client.onlyLog, header, timeout)
                         : client.sender.send(steps, Transact.Mode.COMMIT, header, timeout),
                 timeout);
     }

@@ -198,6 +198,14 @@ final class TransactionSender {
                 result.completeExceptionally(
                         outsideOfLog(step.type(), route, request.steps.get(0).type(), log));
                 return true;
+            } else if (step.onlyLog().isPresent() && !step.onlyLog().equals(route.log())) {
+                result.completeExceptionally(new RejectionException(new Rejection(
+                        ErrorCode.OUTSIDE_SHARED_LOG,
+                        "The transaction had no effect, because it is limited to "
+                                + step.onlyLog().get() + ", but "
+                                + step.type().name() + " is in " + route.log().get()
+                                + ". Check the name that is passed to Transactions.in.")));
+                return true;
             }
             log = route.log().get();
             steps.add(new InPart(route.part(), step.command()));
@@ -336,15 +344,18 @@ final class TransactionSender {
     /**
      * Sends a request without steps to every log, and returns the outcome that one has stored for its key.
      *
+     * @param onlyLog the only log to ask; empty for all
      * @param isFresh whether to ask the nodes for their logs even if they were asked recently
      */
-    CompletionStage<Optional<TransactionOutcome>> lookUp(HeaderFactory header, boolean isFresh, Duration timeout) {
-        return logs(isFresh, timeout).thenCompose(groups -> lookUpIn(groups, header, timeout));
+    CompletionStage<Optional<TransactionOutcome>> lookUp(
+            Optional<String> onlyLog, HeaderFactory header, boolean isFresh, Duration timeout) {
+        return logs(onlyLog, isFresh, timeout).thenCompose(groups -> lookUpIn(groups, header, timeout));
     }
 
     /** Like {@link #lookUp}, but asks no log if there is only one, because that gets the key with the request. */
-    CompletionStage<Optional<TransactionOutcome>> lookUpAmongSeveral(HeaderFactory header, Duration timeout) {
-        return logs(false, timeout)
+    CompletionStage<Optional<TransactionOutcome>> lookUpAmongSeveral(
+            Optional<String> onlyLog, HeaderFactory header, Duration timeout) {
+        return logs(onlyLog, false, timeout)
                 .thenCompose(groups -> lookUpIn(groups.size() > 1 ? groups : List.of(), header, timeout));
     }
 
@@ -359,9 +370,9 @@ final class TransactionSender {
     }
 
     /** Commits a transaction that has only a key, in the first log. */
-    CompletionStage<TransactionOutcome> sendKey(HeaderFactory header, Duration timeout) {
+    CompletionStage<TransactionOutcome> sendKey(Optional<String> onlyLog, HeaderFactory header, Duration timeout) {
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
-        logs(false, timeout).whenComplete((groups, failure) -> {
+        logs(onlyLog, false, timeout).whenComplete((groups, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (groups.isEmpty()) {
@@ -379,7 +390,22 @@ final class TransactionSender {
         return result;
     }
 
-    private CompletionStage<List<String>> logs(boolean isFresh, Duration timeout) {
+    /** Returns the logs that may have a key. The nodes are asked for a named log only until they have listed it. */
+    private CompletionStage<List<String>> logs(Optional<String> onlyLog, boolean isFresh, Duration timeout) {
+        if (onlyLog.isEmpty()) {
+            return allLogs(isFresh, timeout);
+        }
+        String log = onlyLog.get();
+        return (logs.groups.contains(log) ? completedFuture(logs.groups) : allLogs(true, timeout)).thenApply(all -> {
+            if (!all.contains(log)) {
+                throw new ReplicationException.NotLeader("The transaction was not sent, because no node runs the log "
+                        + log + ". The logs are " + all + ". Check the name that is passed to Transactions.in.");
+            }
+            return List.of(log);
+        });
+    }
+
+    private CompletionStage<List<String>> allLogs(boolean isFresh, Duration timeout) {
         Logs known = logs;
         if (!isFresh && !known.groups.isEmpty() && node.nanoTime() - known.atNanos < MAX_AGE_OF_LOGS.toNanos()) {
             return completedFuture(known.groups);

@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
 import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.SharedLogSettings;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
@@ -65,6 +66,22 @@ public final class Transactions {
         return new Transactions(new TransactionClient(new EntityNode(raft), waiter));
     }
 
+    /**
+     * Returns a copy whose transactions use only one shared log. Their idempotency keys belong to that log, so they
+     * work while another log has no leader. A step on a type elsewhere fails with an {@link IllegalStateException}.
+     *
+     * @param log its name as in {@code uitto.entities.shared-log-by-type}, such as {@code eu}
+     * @throws InvalidArgumentException if no log can have that name
+     */
+    public Transactions in(String log) {
+        try {
+            return new Transactions(
+                    new TransactionClient(client, SharedLogSettings.groupOf(log)), timeout, key, fingerprint);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidArgumentException(String.valueOf(e.getMessage()));
+        }
+    }
+
     /** Returns a copy with another timeout. Each request waits that long, and {@link #run} starts no further attempt after it. */
     public Transactions withTimeout(Duration limit) {
         if (limit.toMillis() < 1) {
@@ -78,7 +95,7 @@ public final class Transactions {
      * result, which must be serializable, and its function is not called. A refused transaction stores no key,
      * but keeps the calls with that key that have ended before it from taking effect.
      *
-     * @param idempotencyKey 1 to 255 characters, which no other transaction of the cluster has. Prefix a client's key with its user or tenant
+     * @param idempotencyKey 1 to 255 characters, which no other transaction of the cluster has or, after {@link #in}, of that log. Prefix a client's key with its user or tenant
      * @param requestFingerprint text that is equal only for repeats, such as the path and body of a request. Another causes {@link org.uitto.replicated.ReplicationException.IdempotencyKeyReused}
      */
     public Transactions withIdempotencyKey(String idempotencyKey, String requestFingerprint) {

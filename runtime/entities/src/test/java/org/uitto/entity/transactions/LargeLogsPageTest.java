@@ -1,6 +1,11 @@
 package org.uitto.entity.transactions;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.entity.transactions.TransactionCluster.joined;
+import static org.uitto.internal.testing.Failures.assertFails;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -13,8 +18,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.function.Executable;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
@@ -24,8 +31,9 @@ import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.ReplicationException;
 
-/** Runs the example of {@code docs/operate/large-logs.md}, with one cell that has stopped. */
+/** Runs the example of {@code docs/operate/large-logs.md}. */
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeLogsPageTest {
@@ -67,12 +75,12 @@ class LargeLogsPageTest {
             sharding.init(Entity.of(cell.lines(), context -> new RecordBehavior<Line>(context) {}));
         }
         for (EntityTypeKey<?> type : sharding.entityTypes()) {
-            Waiting.waitAtMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> TransactionCluster.joined(sharding.count(type, TIMEOUT)) == 0);
+            Waiting.waitAtMost(TIMEOUT).ignoreExceptions().until(() -> joined(sharding.count(type, TIMEOUT)) == 0);
         }
         tenants.put("acme", new Tenant("eu"));
         tenants.put("globex", new Tenant("us"));
+        order("globex", "1", "tea");
+        assertEquals(Optional.of(new Line("tea")), records(US.lines()).get("1/1"));
     }
 
     @AfterAll
@@ -82,21 +90,74 @@ class LargeLogsPageTest {
 
     private String order(String tenant, String orderId, String product) {
         Cell cell = Cell.named(tenants.get(tenant).orElseThrow().cell());
-        return transactions.run(tx -> {
+        return transactions.in(cell.name()).withIdempotencyKey(orderId, product).run(tx -> {
             tx.create(cell.orders(), orderId, new Order(tenant));
             tx.create(cell.lines(), orderId + "/1", new Line(product));
             return orderId;
         });
     }
 
+    record Create(String cell, String id) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            tx.create(Cell.named(cell).orders(), id, new Order("acme"));
+            return true;
+        }
+    }
+
+    record Exists(String cell, String id) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            return tx.get(Cell.named(cell).orders(), id).isPresent();
+        }
+    }
+
     @Test
-    void eachTenantUsesItsOwnCellWhichWorksWithoutTheOthers() {
-        order("globex", "1", "tea");
-        assertEquals(Set.of("1"), records(US.orders()).all().keySet());
-
+    void aCellHasItsOwnKeysAndWorksWithoutTheOtherLogs() {
         Raft.get(node).stop("shared-us");
-        order("acme", "1", "coffee");
+        Transactions eu = transactions.in("eu");
 
+        for (int call = 0; call < 2; call++) { // The second creation of a record would be refused.
+            assertEquals("1", order("acme", "1", "coffee"));
+            joined(eu.withIdempotencyKey("submit", "x").submit(tx -> tx.create(EU.orders(), "2", new Order("acme"))));
+            assertTrue(
+                    joined(transactions.withIdempotencyKey("call", "x").in("eu").call(new Create("eu", "3"))));
+            int result = call;
+            assertEquals(0, eu.withIdempotencyKey("no step", "x").<Integer>run(tx -> result));
+        }
+
+        assertEquals(Set.of("1", "2", "3"), records(EU.orders()).all().keySet());
         assertEquals(Optional.of(new Line("coffee")), records(EU.lines()).get("1/1"));
+        assertTrue(joined(eu.read(new Exists("eu", "3"))));
+    }
+
+    @Test
+    void aStepInAnotherLogIsRefused() {
+        Transactions main = transactions.in("main");
+        List<Executable> calls = List.of(
+                () -> main.run(tx -> tx.get(EU.orders(), "x")),
+                () -> main.run(tx -> tx.all(EU.orders())),
+                () -> joined(main.submit(tx -> tx.create(EU.orders(), "x", new Order("acme")))),
+                () -> joined(main.withIdempotencyKey("key", "x").call(new Create("eu", "x"))),
+                () -> joined(main.read(new Exists("eu", "x"))));
+
+        for (Executable call : calls) {
+            Throwable failure = StageFailures.causeOf(assertThrows(RuntimeException.class, call));
+            assertInstanceOf(IllegalStateException.class, failure);
+            assertTrue(
+                    failure.toString().contains("limited to shared-main, but Order-eu is in shared-eu"),
+                    failure::toString);
+        }
+        assertEquals(Optional.empty(), records(EU.orders()).get("x"));
+    }
+
+    @Test
+    void aWrongNameIsRefused() {
+        assertFails(IllegalArgumentException.class, () -> transactions.in("shared-eu"), "without the prefix");
+        assertFails(
+                ReplicationException.NotLeader.class,
+                () -> transactions.in("asia").withIdempotencyKey("key", "x").run(tx -> 1),
+                "no node runs the log shared-asia",
+                "shared-eu");
     }
 }

@@ -16,6 +16,9 @@ import scala.jdk.OptionConverters._
 
 /** Runs transactions across the entities of one shared log; [[org.uitto.entity.transactions.Transactions]] describes each method. Immutable. */
 final class Transactions private (val asJava: javadsl.Transactions) {
+  /** Limits the transactions and their idempotency keys to one shared log. */
+  def in(log: String): Transactions = new Transactions(asJava.in(log))
+
   def withTimeout(limit: FiniteDuration): Transactions = new Transactions(asJava.withTimeout(limit.toJava))
 
   def withIdempotencyKey(key: String, fingerprint: String): Transactions = new Transactions(asJava.withIdempotencyKey(key, fingerprint))

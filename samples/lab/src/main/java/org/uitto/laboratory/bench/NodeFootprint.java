@@ -1,7 +1,5 @@
 package org.uitto.laboratory.bench;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.uitto.laboratory.cluster.LocalCluster;
 
 /** The memory and disk space of nodes, as the operating system counts them. */

@@ -67,7 +67,8 @@ final class RecordWorkload {
 
     /** Replaces a record by one with a new key. */
     CompletionStage<Done> write(int number, Duration timeout) {
-        return users.withTimeout(timeout).put(UserRecord.idOf(number), UserRecord.numbered(nextNumber.getAndIncrement()));
+        return users.withTimeout(timeout)
+                .put(UserRecord.idOf(number), UserRecord.numbered(nextNumber.getAndIncrement()));
     }
 
     /** Reads a page of the view. */

@@ -1,6 +1,7 @@
 package org.uitto.laboratory.bench;
 
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,12 +29,11 @@ import org.uitto.entity.EntityErasure;
 import org.uitto.entity.EntityInspection;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
+import org.uitto.laboratory.internal.Folders;
+import org.uitto.laboratory.internal.Polling;
 import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.UserRecord;
 import org.uitto.tools.commandline.ActorSystems;
-import org.uitto.laboratory.internal.Folders;
-import org.uitto.laboratory.internal.Polling;
-import java.net.HttpURLConnection;
 
 /** Measures the writes and every long operation of one shared log on three nodes, for a number of records. */
 final class RecordsBench implements Benchmark {
@@ -65,7 +65,8 @@ final class RecordsBench implements Benchmark {
     /** Starts only the client. */
     RecordsBench(int count, EntitiesBench.Store store) {
         String storeName = store.name().toLowerCase(Locale.ROOT);
-        long heapMebibytes = BASE_HEAP_MIB + (store == EntitiesBench.Store.DISK ? 0 : (count * HEAP_BYTES_PER_RECORD) >> 20);
+        long heapMebibytes =
+                BASE_HEAP_MIB + (store == EntitiesBench.Store.DISK ? 0 : (count * HEAP_BYTES_PER_RECORD) >> 20);
         this.count = count;
         this.cluster = LocalCluster.create(
                 SampleActor.USERS,
@@ -96,8 +97,11 @@ final class RecordsBench implements Benchmark {
         whileWriting("erasure", () -> time("erasure", this::erase));
         whileWriting("backup", () -> repeat(measuring, this::makeBackup));
         takeSnapshots();
-        figures.put("heap_mib", NodeFootprint.heapMebibytes(cluster, cluster.nodes().get(0)));
-        figures.put("disk_mib", NodeFootprint.diskMebibytes(cluster.dataOf(cluster.nodes().get(0))));
+        figures.put(
+                "heap_mib", NodeFootprint.heapMebibytes(cluster, cluster.nodes().get(0)));
+        figures.put(
+                "disk_mib",
+                NodeFootprint.diskMebibytes(cluster.dataOf(cluster.nodes().get(0))));
         time("full_backup", this::makeBackup);
         time("export", this::export);
         time("new_replica", this::replaceDisk);
@@ -127,7 +131,8 @@ final class RecordsBench implements Benchmark {
         RecordWorkload.Writes writes = workload.startWrites();
         step.run();
         writes.stop(phase, figures);
-        run.log(figures.get(phase + "_writes_per_second") + " writes/s, with a p99 of " + figures.get(phase + "_p99_ms") + " ms");
+        run.log(figures.get(phase + "_writes_per_second") + " writes/s, with a p99 of " + figures.get(phase + "_p99_ms")
+                + " ms");
     }
 
     /** Repeats a step, so that a small log has as many writes during it as a large one. */
@@ -149,7 +154,10 @@ final class RecordsBench implements Benchmark {
 
     private void makeBackup() throws InterruptedException, ExecutionException, IOException {
         Files.deleteIfExists(backup);
-        get(Raft.get(run.client()).operations().backups().make(new Backups.Wanted(List.of(), backup, Optional.empty(), Run.TIMEOUT)));
+        get(Raft.get(run.client())
+                .operations()
+                .backups()
+                .make(new Backups.Wanted(List.of(), backup, Optional.empty(), Run.TIMEOUT)));
     }
 
     private void export() throws InterruptedException, ExecutionException {
@@ -171,7 +179,10 @@ final class RecordsBench implements Benchmark {
     /** Gives a follower an empty disk, so that it fetches everything, as a new member would. */
     private void replaceDisk() throws InterruptedException, TimeoutException {
         String leader = run.awaitLeader(SampleActor.USERS);
-        String follower = cluster.nodes().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
+        String follower = cluster.nodes().stream()
+                .filter(node -> !node.equals(leader))
+                .findFirst()
+                .orElseThrow();
         cluster.kill(follower);
         Folders.delete(cluster.dataOf(follower));
         cluster.start(follower);
@@ -206,12 +217,16 @@ final class RecordsBench implements Benchmark {
     }
 
     private void awaitReady(String node) throws InterruptedException, TimeoutException {
-        HttpRequest probe = HttpRequest.newBuilder(URI.create(cluster.pages(node) + "/ready")).timeout(Run.TIMEOUT).build();
-        awaitSuccess(() -> http.sendAsync(probe, HttpResponse.BodyHandlers.ofString()).thenAccept(response -> {
-            if (response.statusCode() != HttpURLConnection.HTTP_OK) {
-                throw new IllegalStateException("Node " + node + " is not ready: " + response.body().strip());
-            }
-        }));
+        HttpRequest probe = HttpRequest.newBuilder(URI.create(cluster.pages(node) + "/ready"))
+                .timeout(Run.TIMEOUT)
+                .build();
+        awaitSuccess(() -> http.sendAsync(probe, HttpResponse.BodyHandlers.ofString())
+                .thenAccept(response -> {
+                    if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+                        throw new IllegalStateException("Node " + node + " is not ready: "
+                                + response.body().strip());
+                    }
+                }));
     }
 
     /** Repeats a request until it succeeds, and reports why it fails every 30 s. */
@@ -223,8 +238,11 @@ final class RecordsBench implements Benchmark {
                 return;
             } catch (ExecutionException e) {
                 long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-                if (seconds > TIMEOUT.toSeconds() || cluster.isClosed() || cluster.unexpectedExit().isPresent()) {
-                    throw new TimeoutException(cluster.unexpectedExit().orElse(e.getMessage()) + "\n" + cluster.lastOutput());
+                if (seconds > TIMEOUT.toSeconds()
+                        || cluster.isClosed()
+                        || cluster.unexpectedExit().isPresent()) {
+                    throw new TimeoutException(
+                            cluster.unexpectedExit().orElse(e.getMessage()) + "\n" + cluster.lastOutput());
                 } else if (seconds / 30 > reportCount) {
                     reportCount = seconds / 30;
                     run.log("Still waiting: " + e.getCause());
@@ -241,8 +259,8 @@ final class RecordsBench implements Benchmark {
     private void requireCount(String step, int found) {
         int expected = count - 1; // One was erased.
         if (found != expected) {
-            throw new IllegalStateException(
-                    "Found " + found + " instead of " + expected + " records after " + step + "\n" + cluster.lastOutput());
+            throw new IllegalStateException("Found " + found + " instead of " + expected + " records after " + step
+                    + "\n" + cluster.lastOutput());
         }
     }
 

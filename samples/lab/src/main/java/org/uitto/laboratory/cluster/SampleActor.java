@@ -1,6 +1,5 @@
 package org.uitto.laboratory.cluster;
 
-import org.uitto.laboratory.workload.UserRecord;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
@@ -10,6 +9,7 @@ import org.uitto.laboratory.workload.AppendLog;
 import org.uitto.laboratory.workload.KeyEntities;
 import org.uitto.laboratory.workload.LargeStore;
 import org.uitto.laboratory.workload.TextEntity;
+import org.uitto.laboratory.workload.UserRecord;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.counter.Counter;
 import org.uitto.samples.kv.KeyedStore;

@@ -22,6 +22,7 @@ import org.uitto.entity.transactions.Writes;
 import org.uitto.laboratory.simulate.cluster.Draws;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
+import org.uitto.laboratory.simulate.cluster.Sharing;
 import org.uitto.laboratory.simulate.program.CartView.Row;
 import org.uitto.laboratory.simulate.program.RecordType.Item;
 import org.uitto.laboratory.simulate.program.RecordType.Method;
@@ -204,7 +205,8 @@ final class TransactionRequests {
                 sender.process(),
                 process -> Transactions.simulated(process.raft(), this::block).withTimeout(TIMEOUT));
         call.callCount++;
-        return call.hasKey ? all.withIdempotencyKey("key-" + call.id, "transaction " + call.id) : all;
+        Transactions used = call.id % 3 == 0 ? all.in(Sharing.LOG) : all; // The only log, so the model is the same.
+        return call.hasKey ? used.withIdempotencyKey("key-" + call.id, "transaction " + call.id) : used;
     }
 
     private void block(CompletableFuture<?> future, Duration limit) {

@@ -1,5 +1,6 @@
 package org.uitto.log.store;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,9 @@ public final class SnapshotDraft {
     private ByteString bodyPrefix = ByteString.emptyByteString();
     /** The bytes that have been produced but not taken. */
     private ByteString buffered = ByteString.emptyByteString();
+
+    /** The whole snapshot; see {@link #contents}. */
+    private @Nullable SnapshotBytes contents;
 
     private int takenHeaderParts;
     private int takenBodyParts;
@@ -103,6 +107,9 @@ public final class SnapshotDraft {
                     "The snapshot header must have " + header.length + " bytes, not " + finalHeader.length);
         }
         header = finalHeader.clone();
+        if (buffered.length() == bodySum.lengthBytes()) {
+            contents = new SnapshotBytes.Held(ByteString.fromArrayUnsafe(header).concat(buffered));
+        }
         isFinished = true;
         ready.complete(null);
         wakeStorage();
@@ -124,6 +131,20 @@ public final class SnapshotDraft {
     /** Returns the number of bytes produced so far. */
     public synchronized long lengthBytes() {
         return header.length + bodySum.lengthBytes();
+    }
+
+    /** Returns the size of the header. */
+    public synchronized int headerBytes() {
+        return header.length;
+    }
+
+    /** Returns the snapshot, which must have been stored. It stays in memory only if the buffer had all of it. */
+    public synchronized SnapshotBytes contents() {
+        return Objects.requireNonNull(contents);
+    }
+
+    synchronized void onStored(SnapshotBytes onDisk) {
+        contents = contents == null ? onDisk : contents;
     }
 
     private void wakeStorage() {

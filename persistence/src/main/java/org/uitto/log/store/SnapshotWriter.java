@@ -239,6 +239,7 @@ final class SnapshotWriter {
             refuse(saving.save, "it cannot be serialized: " + failure.get().getMessage());
         } else if (result.isPresent()) {
             clearTask();
+            saving.save.draft().onStored(new DiskBackedSnapshot(result.get().info(), disk.self()));
             storeFiles(
                     result.get(),
                     saving.save.draft().manifest(),

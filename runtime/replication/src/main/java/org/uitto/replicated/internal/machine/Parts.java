@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.Timers;
 
@@ -32,7 +33,14 @@ public interface Parts<State> {
     /** Returns the timers of a running part, whose keys and commands name the part. */
     Timers<Object> timersOf(String part, Object own);
 
-    /** Returns the index of the first unread event of each suspended part that has one. */
+    /**
+     * Reports that the snapshot which the store has {@linkplain StateStore#save prepared} last is now the current one.
+     *
+     * @param stateOffset the position of the state in it
+     */
+    void onSnapshotStored(SnapshotBytes snapshot, long stateOffset);
+
+    /** Returns the parts whose events go into the next snapshot unread, each with the lowest index that these may have. */
     Map<String, Long> unreadIndexes(State state);
 
     /** Like {@link #unreadIndexes}, for the parts that have resumed since the last call. */

@@ -17,8 +17,9 @@ import org.uitto.store.internal.StoreFile;
 import org.uitto.store.internal.Stores;
 
 /**
- * Keeps most of a state on disk, if this node's settings say so. The replica loads what commands and events need before it passes them to the
- * {@link StateMachine}. Each method is called on the replica's thread and does not block. The last four methods need a store that {@link #usesDisk}.
+ * Keeps most of a state on disk, if this node's settings say so. The replica loads what commands and events need before
+ * it passes them to the {@link StateMachine}. Each method is called on the replica's thread and does not block. The last
+ * four methods need a store that {@link #usesDisk}, but a shared log always uses {@link #save}.
  */
 public interface StateStore<State> {
     /**

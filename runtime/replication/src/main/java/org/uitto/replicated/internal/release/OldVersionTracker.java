@@ -144,7 +144,12 @@ final class OldVersionTracker implements VersionObserver {
                 || (finished != null && !finished.found.isEmpty());
         boolean hasUnreadable = stored.unreadable().count() + unreadableCommands.count() > 0;
         searchRemovedFields(hasUnreadable);
-        if (hasOldData || hasAppliedOtherEvents || applied.origin() != 0 || namesOtherRemovals || hasUnreadable) {
+        if (hasOldData
+                || hasAppliedOtherEvents
+                || applied.origin() != 0
+                || namesOtherRemovals
+                || hasUnreadable
+                || mayOpenStoreLater()) {
             checks.rollout.start();
         }
         boolean mayConvert = checks.rollout.isComplete() && !stored.isPostponed() && !keepsRemovedValues;
@@ -153,6 +158,12 @@ final class OldVersionTracker implements VersionObserver {
         }
         snapshots.setPostponed(
                 !mayConvert && (hasOldStates || hasAppliedOtherEvents) && !checks.host.isMemoryLimitReached());
+    }
+
+    /** A part of a shared log may start at any time and serves at once, so the rollout must be known by then. */
+    private boolean mayOpenStoreLater() {
+        StateStore<?> store = checks.machine.store();
+        return checks.machine.parts() != null && store != null && store.usesDisk();
     }
 
     /** A snapshot must name them when the rollout is complete. Otherwise a rollback would read their defaults from the log. */

@@ -55,6 +55,11 @@ public final class UnknownDataTracker {
         return !parts.isEmpty() && (parts.contains(part) || parts.contains(null));
     }
 
+    /** Returns whether a snapshot would lack the data. A shared log instead carries the bytes of a part that lacks fields. */
+    public boolean isLostInSnapshot() {
+        return isBehind() || parts.contains(null);
+    }
+
     /** Returns whether whole events or the whole state are missing. */
     public boolean isBehind() {
         return extent.compareTo(Extent.EVENTS) >= 0;

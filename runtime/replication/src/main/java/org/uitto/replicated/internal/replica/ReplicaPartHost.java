@@ -1,5 +1,8 @@
 package org.uitto.replicated.internal.replica;
 
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.log.GroupId;
@@ -37,6 +40,22 @@ record ReplicaPartHost(ReplicaContext<?, ?, ?> replica) implements PartHost {
     @Override
     public boolean lacksData(String part) {
         return replica.applied.skipped().concerns(part);
+    }
+
+    @Override
+    public boolean mustCarry(String part) {
+        return lacksData(part) && !replica.applied.skipped().isLostInSnapshot();
+    }
+
+    @Override
+    public long snapshotIndex() {
+        return replica.snapshots.storedIndex();
+    }
+
+    @Override
+    public CompletionStage<Void> readForCarrying(Set<String> parts, BiConsumer<String, UnreadEvent> events) {
+        replica.events.updatePurger(); // The snapshot is going to have the data that these parts have erased.
+        return new PartEventReader(replica, parts, events).readAfter(snapshotIndex());
     }
 
     @Override

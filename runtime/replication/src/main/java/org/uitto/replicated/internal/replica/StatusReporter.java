@@ -60,14 +60,17 @@ final class StatusReporter<Event, State> {
     }
 
     /**
-     * Replies with the reason why the state must not be backed up. Skipped data is missing from this replica's
+     * Replies with the reason why the state must not be backed up. Skipped data may be missing from this replica's
      * snapshots too.
      */
     void replyWithStateError(GetStateError request) {
         UnknownDataTracker skipped = applied.skipped();
         request.replyTo()
                 .tell(repair.backupBlocker()
-                        .orElse(skipped.isEmpty() ? "" : "Its classes cannot represent " + skipped + ". Update them."));
+                        .orElse(
+                                !skipped.isLostInSnapshot()
+                                        ? ""
+                                        : "Its classes cannot represent " + skipped + ". Update them."));
     }
 
     /** Replies to the pending requests. */

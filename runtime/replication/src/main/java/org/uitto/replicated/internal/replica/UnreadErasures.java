@@ -8,7 +8,7 @@ import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.state.CommittedState;
 
 /**
- * Tracks the erasures that the parts of a shared log have not applied, because they were suspended on this replica. Every snapshot
+ * Tracks the erasures that the parts of a shared log have not applied, because this replica has carried them unread. Every snapshot
  * from that time has the erased data. Not thread-safe.
  */
 final class UnreadErasures {
@@ -24,7 +24,8 @@ final class UnreadErasures {
         String reason() {
             return lastIndex == SUSPENDED
                     ? "it does not run " + part
-                            + ", and keeps that data unread. Deploy a release that can load the entity type, or retire it"
+                            + " with all its fields, and keeps that data unread. Deploy a release that can load the entity type, or retire it."
+                            + " To give up a field, declare it with @Removed"
                     : "waiting for a purge after the start of " + part;
         }
     }

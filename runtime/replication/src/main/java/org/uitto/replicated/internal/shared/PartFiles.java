@@ -25,10 +25,13 @@ final class PartFiles {
     private final SnapshotFolders disk;
     private final String root;
 
-    /** The folders that may have the restored files, the latest first. One of them is that of the current snapshot. Operations on the disk remove those that are gone. */
+    /**
+     * The folder of the latest known snapshot, and then those that were filled since. One of them is that of the current
+     * snapshot. Operations on the disk remove those that are gone.
+     */
     private Deque<String> folders = new ConcurrentLinkedDeque<>();
 
-    private List<StoreFile> restored = List.of();
+    private List<StoreFile> latest = List.of();
     private int openingCount;
     private boolean isRootDeleted;
 
@@ -37,20 +40,20 @@ final class PartFiles {
         this.root = OPENING + log;
     }
 
-    /** Replaces the files by those of a snapshot. */
-    void restore(Saved snapshot) {
+    /** Replaces the files by those of a snapshot that was restored or stored. */
+    void use(Saved snapshot) {
         if (!isRootDeleted) {
             isRootDeleted = true;
             delete(root); // A crash may have left links to files with erased data, even of a part that never starts
             // again.
         }
-        restored = snapshot.files();
+        latest = snapshot.files();
         folders = new ConcurrentLinkedDeque<>(List.of(snapshot.folder()));
     }
 
-    /** Returns the files that the restored snapshot has for a part, by their names in the snapshot. */
+    /** Returns the files that the latest snapshot has for a part, by their names in the snapshot. */
     List<StoreFile> of(Row row) {
-        return restored.stream()
+        return latest.stream()
                 .filter(file -> file.name().startsWith(prefixOf(row)))
                 .toList();
     }
@@ -109,7 +112,7 @@ final class PartFiles {
     /**
      * Fills the folder of a new snapshot durably, and returns its files.
      *
-     * @param carried the files of the suspended parts
+     * @param carried the files of the parts that are carried
      * @param saved completes with the snapshots of the others
      */
     CompletionStage<List<StoreFile>> save(
@@ -123,7 +126,7 @@ final class PartFiles {
                             file -> store.link(sourceOf(store, sources, file), file.name(), folder, file.name()));
                     if (!carried.isEmpty()) {
                         sources.removeIf(source -> store.list(source).isEmpty());
-                        sources.addFirst(folder);
+                        sources.addLast(folder);
                     }
                     parts.forEach((row, own) -> {
                         for (StoreFile file : own.files()) {

@@ -1,5 +1,8 @@
 package org.uitto.replicated.internal.shared;
 
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -23,6 +26,15 @@ public interface PartHost {
 
     /** Returns whether a part's state lacks data that this node's classes cannot represent. */
     boolean lacksData(String part);
+
+    /** Returns whether a part {@linkplain #lacksData lacks data} that the latest snapshot or the log still has. */
+    boolean mustCarry(String part);
+
+    /** Returns the index of the latest snapshot that was restored or stored; 0 without any. */
+    long snapshotIndex();
+
+    /** Passes on the applied events of {@code parts} after the latest snapshot, in order and on the replica's thread. */
+    CompletionStage<Void> readForCarrying(Set<String> parts, BiConsumer<String, UnreadEvent> events);
 
     /** Returns whether the replica's state is not known to have diverged. */
     boolean isIntact();

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.uitto.log.store.SnapshotBytes;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.PartStatus;
@@ -63,13 +64,17 @@ final class PartReports implements Parts<SharedState> {
     public Map<String, Long> unreadIndexes(SharedState state) {
         Map<String, Long> indexes = new TreeMap<>();
         for (Row row : state.catalog.rows()) {
-            if (state.contentOf(row) instanceof SuspendedPart part
-                    && part.resumedState == null
-                    && part.firstIndex > 0) {
-                indexes.put(row.name(), part.firstIndex);
+            long index = runners.snapshots.firstCarriedIndex(state, row);
+            if (index > 0) {
+                indexes.put(row.name(), index);
             }
         }
         return indexes;
+    }
+
+    @Override
+    public void onSnapshotStored(SnapshotBytes snapshot, long stateOffset) {
+        runners.snapshots.onStored(snapshot, stateOffset);
     }
 
     @Override

@@ -1,8 +1,6 @@
 package org.uitto.replicated.internal.shared;
 
-import java.io.FilterInputStream;
-import java.io.IOException;
-import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -11,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
@@ -27,7 +26,7 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.StateStore.Saved;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.shared.Catalog.Row;
-import org.uitto.replicated.internal.shared.SuspendedPart.Stored;
+import org.uitto.store.internal.StoreException;
 
 /**
  * The state machine of one part on one replica, until the replica stops or restores a snapshot. It first resumes the {@link SuspendedPart}: it reads the stored state on another
@@ -35,6 +34,7 @@ import org.uitto.replicated.internal.shared.SuspendedPart.Stored;
  */
 final class PartRunner {
     private static final int EVENTS_PER_STEP = 2_000;
+    private static final int BYTES_PER_STEP = 4 << 20;
 
     final Row row;
     final StateMachineDefinition<?, ?, ?> definition;
@@ -47,10 +47,19 @@ final class PartRunner {
     private final Executor replica;
     private final VersionDifferences<Omission> differences = new VersionDifferences<>();
 
-    /** The state after the first {@link #appliedCount} events of the suspended part; null before it is open, and once the part runs. */
+    /** The state after the events that were applied so far; null before it is open, and once the part runs. */
     private @Nullable Object state;
 
+    /** Reads the next events of the snapshot; null if it has no more. */
+    private @Nullable Supplier<List<UnreadEvent>> storedEvents;
+
+    /** The events of the snapshot that were read, and are applied next. */
+    private List<UnreadEvent> readEvents = List.of();
+
+    /** The number of applied events after those of the snapshot. */
     private int appliedCount;
+
+    private Consumer<Throwable> onFailure = failure -> {};
     private boolean isWaiting;
     private boolean isRunning;
     private boolean isStopped;
@@ -87,47 +96,62 @@ final class PartRunner {
      * @param onFailure called on the replica's thread
      */
     void open(
-            @Nullable Stored stored,
+            @Nullable StoredPart stored,
             PartFiles files,
             byte[] rewriteProgress,
             byte[] builtViews,
             Consumer<Throwable> onFailure) {
-        if (stored == null) {
+        this.onFailure = onFailure;
+        if (stored != null && stored.events.count() > 0) {
+            storedEvents = stored.eventReader(EVENTS_PER_STEP, BYTES_PER_STEP);
+        }
+        if (stored == null || stored.state.manifest() == null) {
             state = store.onCommitted(machine.emptyState());
             return;
         }
-        isWaiting = true;
         isConverted = files.of(row).isEmpty() == store.usesDisk();
-        var unused = CompletableFuture.supplyAsync(
-                        () -> read(stored), context.system().dispatchers().lookup(DispatcherSelector.blocking()))
+        await(readInBackground(() -> readState(stored))
                 .thenComposeAsync(value -> openStore(value, files, rewriteProgress), replica)
-                .thenAcceptAsync(opened -> restore(opened, builtViews), replica)
-                .whenCompleteAsync(
-                        (done, failure) -> {
-                            isWaiting = false;
-                            if (failure != null && !isStopped) {
-                                onFailure.accept(StageFailures.causeOf(failure));
-                            }
-                        },
-                        replica);
+                .thenAcceptAsync(opened -> restore(opened, builtViews), replica));
     }
 
-    private Object read(Stored stored) {
+    private void await(CompletionStage<?> task) {
+        isWaiting = true;
+        task.whenCompleteAsync(
+                (done, failure) -> {
+                    isWaiting = false;
+                    if (failure != null && !isStopped) {
+                        onFailure.accept(StageFailures.causeOf(failure));
+                    }
+                },
+                replica);
+    }
+
+    private <T> CompletionStage<T> readInBackground(Supplier<T> read) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return read.get();
+                    } catch (UncheckedIOException e) {
+                        throw new StoreException(
+                                StoreException.Kind.IO,
+                                "Cannot read " + row.name() + " from the snapshot: " + e.getMessage(),
+                                e);
+                    }
+                },
+                context.system().dispatchers().lookup(DispatcherSelector.blocking()));
+    }
+
+    private Object readState(StoredPart stored) {
         ValueCodec codec = new ValueCodec(context.system());
-        InputStream source = new FilterInputStream(stored.bytes().asInputStream()) {
-            @Override
-            public int read(byte[] array, int offset, int length) throws IOException {
-                setup().roomCheck().run();
-                return super.read(array, offset, length);
-            }
-        };
         try {
             return new StateCodec(codec)
                     .readChunked(
-                            new StateCodec.WrittenBy(codec.kryoIdentifier(), stored.manifest()),
-                            source,
-                            stored.bytes().length(),
-                            stored.schemas(),
+                            new StateCodec.WrittenBy(
+                                    codec.kryoIdentifier(), Objects.requireNonNull(stored.state.manifest())),
+                            stored.stateBytes(setup().roomCheck()),
+                            stored.state.lengthBytes(),
+                            stored.state.schemas(),
                             differences);
         } catch (CodecException e) {
             throw new CompletionException(e);
@@ -167,10 +191,23 @@ final class PartRunner {
         if (isWaiting || state == null) {
             return null;
         }
+        Supplier<List<UnreadEvent>> source = storedEvents;
+        if (source != null && readEvents.isEmpty()) {
+            await(readInBackground(source)
+                    .thenAcceptAsync(
+                            read -> {
+                                readEvents = read;
+                                storedEvents = read.isEmpty() ? null : source;
+                            },
+                            replica));
+            return null;
+        }
         List<UnreadEvent> all = part.events();
         List<Object> events = new ArrayList<>();
-        for (int i = appliedCount; i < all.size() && events.size() < EVENTS_PER_STEP; i++) {
-            events.add(host.decode(row.name(), all.get(i)));
+        for (UnreadEvent event : source != null
+                ? readEvents
+                : all.subList(appliedCount, Math.min(all.size(), appliedCount + EVENTS_PER_STEP))) {
+            events.add(host.decode(row.name(), event));
         }
         if (!events.isEmpty() && !store.isLoaded(state, events)) {
             isWaiting = true;
@@ -179,8 +216,9 @@ final class PartRunner {
         }
         setup().roomCheck().run();
         Object next = store.onCommitted(machine.apply(state, events));
-        appliedCount += events.size();
-        isRunning = appliedCount == all.size();
+        readEvents = List.of();
+        appliedCount += source != null ? 0 : events.size();
+        isRunning = source == null && appliedCount == all.size();
         state = isRunning ? null : next;
         if (!isRunning) {
             replica.execute(() -> {});

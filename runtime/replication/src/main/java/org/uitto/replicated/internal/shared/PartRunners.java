@@ -40,6 +40,9 @@ final class PartRunners {
 
     /** Receives the changes of the runners. */
     interface Listener {
+        /** Called before a part opens its stored state. */
+        void onStarting(PartRunner runner);
+
         /** Called when a part starts to run with {@code state}. */
         void onRunning(PartRunner runner, Object state);
 
@@ -49,11 +52,9 @@ final class PartRunners {
         boolean isLeading();
     }
 
-    final PartFiles files;
+    final PartSnapshots snapshots;
 
-    /** The metadata of the restored snapshot for each part, until that runs. Any thread may read them. */
-    final Map<String, byte[]> rewriteProgress = new ConcurrentHashMap<>();
-
+    /** The views that the restored snapshot names for each part, until that runs. Any thread may read them. */
     final Map<String, byte[]> builtViews = new ConcurrentHashMap<>();
 
     /** The index of the first event that each part had not read before it resumed, until the replica has taken it. */
@@ -86,7 +87,7 @@ final class PartRunners {
         this.setup = Objects.requireNonNull(context.storage());
         this.host = host;
         this.listener = listener;
-        this.files = new PartFiles(host.folders(), setup.group());
+        this.snapshots = new PartSnapshots(host, setup.group());
         log.onAttached(part -> executorOf(part).execute(() -> {}));
     }
 
@@ -181,7 +182,7 @@ final class PartRunners {
             runner.stop(runner.isRunning() ? committed.stateOf(runner.row) : null);
         }
         failures.remove(part);
-        rewriteProgress.remove(part);
+
         builtViews.remove(part);
         opening.remove(part);
         reportChange();
@@ -211,7 +212,7 @@ final class PartRunners {
             if (part.firstIndex > 0) {
                 resumedIndexes.merge(row.name(), part.firstIndex, Math::min);
             }
-            rewriteProgress.remove(row.name());
+
             builtViews.remove(row.name());
             onEnded(row);
             listener.onRunning(runner, own);
@@ -226,10 +227,11 @@ final class PartRunners {
         if (!listener.isLeading()) {
             opening.add(name);
         }
+        listener.onStarting(runner);
         runner.open(
                 part.stored,
-                files,
-                rewriteProgress.getOrDefault(name, BytesByPart.NONE),
+                snapshots.files,
+                snapshots.rewriteProgressOf(row),
                 builtViews.getOrDefault(name, BytesByPart.NONE),
                 failure -> fail(row, failure));
         return runner;

@@ -2,8 +2,10 @@ package org.uitto.replicated.internal.shared;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,14 @@ public final class SharedState implements StateCodec.Composite, StateStore.Check
         return new SharedState(catalog, next);
     }
 
+    <T> SharedState withAll(Map<Row, T> values, Function<T, Object> content) {
+        SharedState next = this;
+        for (Map.Entry<Row, T> part : values.entrySet()) {
+            next = next.with(part.getKey(), content.apply(part.getValue()));
+        }
+        return next;
+    }
+
     /** Like {@link #with}, but returns this object if it has that content. */
     SharedState withSame(Row row, Object equalContent) {
         return contentOf(row) == equalContent ? this : with(row, equalContent);
@@ -97,8 +107,9 @@ public final class SharedState implements StateCodec.Composite, StateStore.Check
                 .toList();
     }
 
+    /** Writes only the parts that run, for a check. {@link PartSnapshots} writes snapshots. */
     @Override
     public ClassShapes write(StateCodec codec, Consumer<ByteString> bytes) throws CodecException {
-        return SharedStateCodec.write(this, codec, bytes);
+        return SharedStateCodec.write(this, codec, bytes, null);
     }
 }

@@ -84,15 +84,20 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
 
     private final class RunnerListener implements PartRunners.Listener {
         @Override
+        public void onStarting(PartRunner runner) {
+            store.onStarting(runner);
+        }
+
+        @Override
         public void onRunning(PartRunner runner, Object state) {
-            store.onStarted(runner);
+            store.onStarted();
             signals.catchUp(runner, state, host.appliedIndex());
             release(runner.row.name());
         }
 
         @Override
         public void onFailed(String part) {
-            store.onStarted(null);
+            store.onStarted();
             release(part);
         }
 

@@ -12,21 +12,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.setup.Setup;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
-import org.uitto.log.store.SnapshotNotice.Saved;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.shared.Catalog.Row;
-import org.uitto.store.internal.StoreFile;
 
 /** Combines the stores of the parts of a shared log. What runs for each commit costs only as much as the parts that were used. */
 final class SharedStore implements StateStore<SharedState> {
@@ -72,9 +69,7 @@ final class SharedStore implements StateStore<SharedState> {
         opened = null;
         hasFiles = !snapshot.files().isEmpty();
         runners.reset();
-        runners.files.restore(snapshot);
-        runners.rewriteProgress.clear();
-        runners.rewriteProgress.putAll(BytesByPart.split(snapshot.rewriteProgress()));
+        runners.snapshots.restore(state, snapshot);
         runners.builtViews.clear();
         untrimmed.clear();
         unchecked.clear();
@@ -82,12 +77,16 @@ final class SharedStore implements StateStore<SharedState> {
         versions = null;
     }
 
-    /** Called when a part has started to run, or with null when one has failed to. */
-    void onStarted(@Nullable PartRunner runner) {
-        versions = null;
-        if (runner != null && isRolledOut) {
+    /** Precedes the opening of a part's store, so that it rewrites its first records before it takes a snapshot. */
+    void onStarting(PartRunner runner) {
+        if (isRolledOut) {
             runner.store.onRolledOut();
         }
+    }
+
+    /** Called when a part has started to run, or has failed to. */
+    void onStarted() {
+        versions = null;
     }
 
     @Override
@@ -206,10 +205,13 @@ final class SharedStore implements StateStore<SharedState> {
     @Override
     public void onRolledOut() {
         isRolledOut = true;
-        runners.forEach(runners.committed(), (runner, own) -> {
-            runner.store.onRolledOut();
-            runners.touch(runner.row.name());
-        });
+        for (Row row : runners.committed().catalog.rows()) {
+            PartRunner runner = runners.find(row.name());
+            if (runner != null) {
+                runner.store.onRolledOut();
+                runners.touch(row.name());
+            }
+        }
     }
 
     @Override
@@ -256,25 +258,20 @@ final class SharedStore implements StateStore<SharedState> {
 
     @Override
     public CompletionStage<Saved> save(SharedState state, String folder) {
-        List<StoreFile> carried = state.catalog.rows().stream()
-                .filter(row -> state.stateOf(row) == null && !state.catalog.isRetired(row.name()))
-                .flatMap(row -> runners.files.of(row).stream())
-                .toList();
-        Map<String, byte[]> progress = new HashMap<>(runners.rewriteProgress);
-        CompletionStage<Map<Row, Saved>> parts = onEachDisk(
-                state, (runner, own) -> runner.store.save(own, PartFiles.savingFolderOf(runner.row, folder)));
-        return runners.files.save(folder, carried, parts).thenCombine(parts, (files, saved) -> {
-            saved.forEach((row, own) -> progress.put(row.name(), own.rewriteProgress()));
-            SharedState value = replacing(state, saved, Saved::value);
-            return files.isEmpty() ? Saved.of(value) : new Saved(value, folder, files, BytesByPart.join(progress));
-        });
+        versions(); // Reveals the parts that have skipped data.
+        return runners.snapshots.save(
+                state,
+                folder,
+                running -> onEachDisk(
+                        running,
+                        (runner, own) -> runner.store.save(own, PartFiles.savingFolderOf(runner.row, folder))));
     }
 
     @Override
     public CompletionStage<Sample<SharedState>> sample(SharedState state, int number) {
         return onEachDisk(state, (runner, own) -> runner.store.sample(own, number))
                 .thenApply(samples -> new Sample<>(
-                        replacing(state, samples, Sample::state),
+                        state.withAll(samples, Sample::state),
                         samples.values().stream().allMatch(Sample::isComplete)));
     }
 
@@ -291,13 +288,5 @@ final class SharedStore implements StateStore<SharedState> {
             all.forEach(part -> byPart.put(part.getKey(), part.getValue()));
             return byPart;
         });
-    }
-
-    private static <T> SharedState replacing(SharedState state, Map<Row, T> results, Function<T, Object> content) {
-        SharedState next = state;
-        for (Map.Entry<Row, T> part : results.entrySet()) {
-            next = next.with(part.getKey(), content.apply(part.getValue()));
-        }
-        return next;
     }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -12,20 +11,15 @@ import org.uitto.replicated.internal.part.UnreadEvent;
 import scala.collection.immutable.List$;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** The data of a part that this node has not read: its latest snapshot, and the events after that. Every part starts like this, and a {@link PartRunner} resumes it. */
+/**
+ * The data of a part that this node has not read: what a snapshot has, and the events after that. Every part starts like
+ * this, and a {@link PartRunner} resumes it.
+ */
 final class SuspendedPart implements StateStore.Checkpoint {
-    /**
-     * The serialized state of a part.
-     *
-     * @param manifest that of its Kryo class
-     * @param otherSchemas include those of the records in its files
-     */
-    record Stored(String manifest, ByteString bytes, ClassShapes schemas, List<ClassShapes> otherSchemas) {}
+    /** Null if no snapshot has the part. */
+    final @Nullable StoredPart stored;
 
-    /** Null if the events apply to the empty state. */
-    final @Nullable Stored stored;
-
-    /** The log index of the first event; 0 without any. */
+    /** The log index of the first event, including the stored ones; 0 without any. */
     final long firstIndex;
 
     /** The latest first. */
@@ -37,12 +31,12 @@ final class SuspendedPart implements StateStore.Checkpoint {
     @Nullable
     Object resumedState;
 
-    SuspendedPart(@Nullable Stored stored) {
-        this(stored, List$.MODULE$.empty(), 0);
+    SuspendedPart(@Nullable StoredPart stored) {
+        this(stored, List$.MODULE$.empty(), stored == null ? 0 : stored.events.firstIndex());
     }
 
     private SuspendedPart(
-            @Nullable Stored stored, scala.collection.immutable.List<UnreadEvent> events, long firstIndex) {
+            @Nullable StoredPart stored, scala.collection.immutable.List<UnreadEvent> events, long firstIndex) {
         this.firstIndex = firstIndex;
         this.stored = stored;
         this.events = events;
@@ -52,7 +46,7 @@ final class SuspendedPart implements StateStore.Checkpoint {
         return new SuspendedPart(stored, events.$colon$colon(event), firstIndex > 0 ? firstIndex : event.index());
     }
 
-    /** Returns the events in the order of the log. */
+    /** Returns the events after the stored ones, in the order of the log. */
     List<UnreadEvent> events() {
         List<UnreadEvent> all = inOrder;
         if (all == null) {
@@ -67,7 +61,7 @@ final class SuspendedPart implements StateStore.Checkpoint {
     public List<ClassShapes> schemas() {
         Stream<ClassShapes> ofState = stored == null
                 ? Stream.empty()
-                : Stream.concat(Stream.of(stored.schemas()), stored.otherSchemas().stream());
+                : Stream.concat(Stream.of(stored.state.schemas()), stored.events.schemas().stream());
         return Stream.concat(ofState, events().stream().map(UnreadEvent::schemas))
                 .distinct()
                 .toList();

@@ -50,7 +50,7 @@ public final class OpenedSnapshot {
                 return null;
             }
             VersionDifferences<Omission> differences = new VersionDifferences<>();
-            Object value = layout.readState(header.beforeEachRead(roomCheck), differences);
+            Object value = layout.readState(header, roomCheck, differences);
             List<ClassShapes> onDisk = SnapshotCodec.schemasOnDisk(value);
             // Each part of a shared log requests a snapshot for itself.
             boolean isConverted = applied.parts() == null && manifest.isPresent() != store.usesDisk();

@@ -170,7 +170,8 @@ public final class SnapshotCodec {
                     sessions,
                     EntryMetadata.ofBytes(metadata, 0, metadata.length),
                     writer,
-                    bytes.from(begin),
+                    bytes,
+                    begin,
                     stateBytes,
                     prefix.manifest().map(SnapshotManifest::ofBytes));
         } catch (IllegalArgumentException e) {
@@ -198,35 +199,36 @@ public final class SnapshotCodec {
             Sessions sessions,
             EntryMetadata metadata,
             WrittenBy writer,
-            InputStream state,
+            SnapshotBytes bytes,
+            long stateOffset,
             long stateBytes,
             Optional<SnapshotManifest> manifest) {
-        /** Returns a snapshot that runs {@code action} before each read of a block of its state. */
-        Opened beforeEachRead(Runnable action) {
-            InputStream observed = new FilterInputStream(state) {
+        /** Returns the bytes from the state on, and runs {@code action} before each read of a block. */
+        InputStream state(Runnable action) {
+            return new FilterInputStream(bytes.from(stateOffset)) {
                 @Override
                 public int read(byte[] array, int offset, int length) throws IOException {
                     action.run();
                     return super.read(array, offset, length);
                 }
             };
-            return new Opened(sessions, metadata, writer, observed, stateBytes, manifest);
         }
     }
 
     /**
-     * Reads the state. Can be called only once.
+     * Reads the state.
      *
+     * @param roomCheck throws if the heap is exhausted
      * @param omissions receives the data that this node's classes cannot represent
      * @throws UncheckedIOException if the disk fails
      */
-    Object readState(Opened opened, Consumer<Omission> omissions) throws CodecException {
+    Object readState(Opened opened, Runnable roomCheck, Consumer<Omission> omissions) throws CodecException {
         opened.metadata().get(EntryMetadata.CLASS_VERSIONS).ifPresent(versions()::restore);
         if (opened.writer().serializerId() == PartFrame.SERIALIZER_ID) {
-            return SharedStateCodec.read(opened.state(), codec);
+            return SharedStateCodec.read(opened.bytes(), opened.stateOffset(), codec);
         }
         byte[] schemas = opened.metadata().get(EntryMetadata.CLASS_SCHEMAS).orElse(new byte[0]);
         ClassShapes writtenAs = codec.readSchemas(schemas, 0, schemas.length);
-        return states.readChunked(opened.writer(), opened.state(), opened.stateBytes(), writtenAs, omissions);
+        return states.readChunked(opened.writer(), opened.state(roomCheck), opened.stateBytes(), writtenAs, omissions);
     }
 }

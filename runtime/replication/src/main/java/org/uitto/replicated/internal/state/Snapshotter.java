@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import org.uitto.replicated.internal.codec.StateSerializabilityCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
 import org.uitto.replicated.internal.release.GroupClasses;
@@ -150,6 +152,11 @@ public final class Snapshotter implements SnapshotControl {
         return isInProgress() ? Math.max(latestIndex, inProgressIndex) : latestIndex;
     }
 
+    /** Returns the index of the latest snapshot that was restored or stored; 0 without any. */
+    public long storedIndex() {
+        return latestIndex;
+    }
+
     /** Sets whether the state is valid. No snapshot is taken of a diverged state. */
     public void setStateValid(boolean isValid) {
         isStateValid = isValid;
@@ -191,7 +198,7 @@ public final class Snapshotter implements SnapshotControl {
                 && applied.hasState()
                 && (isForced || isDue())
                 && !isLogNeeded()) {
-            if (!applied.skipped().isEmpty()) {
+            if (applied.skipped().isLostInSnapshot()) {
                 context.getLog()
                         .error(
                                 "Snapshots were postponed because this node runs older application classes, which lack {}. The log has reached {} bytes, so it takes a snapshot"
@@ -212,7 +219,7 @@ public final class Snapshotter implements SnapshotControl {
         boolean isForRollback = isPostponed && !hasTakenAny && !isHeapFull && !isAfterRelease();
         return applied.skipped().isStateless()
                 || applied.needsLogForFailedEntities()
-                || ((isForRollback || !applied.skipped().isEmpty())
+                || ((isForRollback || applied.skipped().isLostInSnapshot())
                         && (bytesSinceSnapshot - thresholdBytes()) / SKIPPED_DATA_LOG_FACTOR
                                 < settings.snapshotAfterBytes());
     }
@@ -295,7 +302,7 @@ public final class Snapshotter implements SnapshotControl {
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, error));
         } else if (isInProgress()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));
-        } else if (!applied.skipped().isEmpty()) {
+        } else if (applied.skipped().isLostInSnapshot()) {
             replyTo.tell(
                     outcome(
                             SnapshotOutcome.Result.FAILED,
@@ -349,7 +356,8 @@ public final class Snapshotter implements SnapshotControl {
         EntryMetadata otherMetadata = metadataOfLog();
         Erasures erasures = applied.erasures();
         boolean anySize = isOfAnySize;
-        List<Omission> skipped = applied.skipped().all();
+        List<Omission> skipped =
+                applied.skipped().isLostInSnapshot() ? applied.skipped().all() : List.of();
         Set<ClassSchema> used = applied.storedSchemas();
         RemovedFields removedFields = applied.removedFields();
         GroupClasses classes = applied.classes();
@@ -459,6 +467,10 @@ public final class Snapshotter implements SnapshotControl {
         if (reason.isEmpty()) {
             latestIndex = Math.max(latestIndex, inProgressIndex);
             hasTakenAny = true;
+            Parts<?> parts = applied.parts();
+            if (parts != null) {
+                parts.onSnapshotStored(draft.contents(), draft.headerBytes());
+            }
             probe.record(Optional.empty());
         }
         SnapshotOutcome.Result result = reason.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;
@@ -471,6 +483,12 @@ public final class Snapshotter implements SnapshotControl {
     private String logSerializationFailure(Throwable failure) {
         if (failure instanceof StoreException) {
             return "the disk store has failed: " + failure.getMessage(); // The replica logs that.
+        } else if (failure instanceof UncheckedIOException) {
+            String reason = "the data that it must copy from the previous snapshot or the log cannot be read: "
+                    + failure.getMessage();
+            context.getLog()
+                    .warn("The snapshot at index {} has failed, and is retried later: {}", inProgressIndex, reason);
+            return reason;
         }
 
         context.getLog()

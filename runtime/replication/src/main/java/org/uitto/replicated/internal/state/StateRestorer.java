@@ -68,8 +68,7 @@ public final class StateRestorer<State> {
         restoreHeader(position, snapshot);
         applied.state = machine.emptyState(); // Releases the old state first, because two may not fit into memory.
         try {
-            applied.state =
-                    machine.restore(layout.readState(snapshot.beforeEachRead(applied.roomCheck), reader.stateListener));
+            applied.state = machine.restore(layout.readState(snapshot, applied.roomCheck, reader.stateListener));
             SnapshotCodec.schemasOnDisk(applied.state).forEach(stored -> applied.restoredSchemas.addAll(stored.all()));
             restoreBuiltViews(snapshot);
         } catch (CodecException e) {

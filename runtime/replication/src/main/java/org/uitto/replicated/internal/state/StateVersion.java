@@ -100,11 +100,12 @@ public final class StateVersion<State> {
     /** Returns the content of a snapshot of the state, which must be non-null. */
     CompletionStage<SnapshotCodec.Content> content(SnapshotFolders folders) {
         byte[] sessionBytes = sessionBytes();
-        if (diskStore.isEmpty()) {
+        StateStore<State> store = machine.store();
+        if (store == null || (diskStore.isEmpty() && machine.parts() == null)) {
             return CompletableFuture.completedFuture(new SnapshotCodec.Content(sessionBytes, state));
         }
-        String folder = folders.reserve(index);
-        return diskStore.orElseThrow().save(state, folders.path(folder)).thenApply(saved -> {
+        String folder = diskStore.isEmpty() ? "" : folders.reserve(index);
+        return store.save(state, folders.path(folder)).thenApply(saved -> {
             SnapshotCodec.Content content = new SnapshotCodec.Content(sessionBytes, saved.value());
             return saved.folder().isEmpty()
                     ? content

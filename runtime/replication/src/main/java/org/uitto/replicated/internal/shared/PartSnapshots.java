@@ -1,0 +1,156 @@
+package org.uitto.replicated.internal.shared;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.log.store.SnapshotBytes;
+import org.uitto.replicated.internal.codec.StateCodec;
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.machine.StateStore.Saved;
+import org.uitto.replicated.internal.shared.Catalog.Row;
+import org.uitto.store.internal.StoreFile;
+
+/**
+ * Knows where the replica's latest snapshot has each part, and prepares the next one. That <em>carries</em> the parts
+ * that are suspended, and those whose states lack data: it has their bytes from the latest snapshot, and their later
+ * events. Used on the replica's thread.
+ */
+final class PartSnapshots {
+    /** The value of a snapshot. Its sections are complete once it is written. */
+    private record Value(SharedState state, Map<Row, StoredPart.Section> sections)
+            implements StateCodec.Composite, StateStore.Checkpoint {
+        @Override
+        public List<ClassShapes> schemas() {
+            return state.schemas();
+        }
+
+        @Override
+        public ClassShapes write(StateCodec codec, Consumer<ByteString> chunks) throws CodecException {
+            return SharedStateCodec.write(state, codec, chunks, sections);
+        }
+    }
+
+    final PartFiles files;
+    private final PartHost host;
+    private final Map<Row, StoredPart> stored = new HashMap<>();
+    private Map<String, byte[]> rewriteProgress = Map.of();
+
+    /** The snapshot that is being taken. A restore makes it obsolete. */
+    private @Nullable CompletableFuture<Saved> next;
+
+    PartSnapshots(PartHost host, String log) {
+        this.host = host;
+        this.files = new PartFiles(host.folders(), log);
+    }
+
+    /** Starts with a snapshot whose value is {@code state}. */
+    void restore(SharedState state, Saved snapshot) {
+        next = null;
+        stored.clear();
+        for (Row row : state.catalog.rows()) {
+            if (state.contentOf(row) instanceof SuspendedPart part && part.stored != null) {
+                stored.put(row, part.stored);
+            }
+        }
+        use(snapshot);
+    }
+
+    private void use(Saved snapshot) {
+        files.use(snapshot);
+        rewriteProgress = BytesByPart.split(snapshot.rewriteProgress());
+    }
+
+    byte[] rewriteProgressOf(Row row) {
+        return rewriteProgress.getOrDefault(row.name(), BytesByPart.NONE);
+    }
+
+    /** Returns whether a part runs, but must be carried. */
+    private boolean isIncomplete(SharedState state, Row row) {
+        return state.stateOf(row) != null && host.mustCarry(row.name());
+    }
+
+    /** Returns an index before which the next snapshot carries no event of a part; 0 if it carries none. */
+    long firstCarriedIndex(SharedState state, Row row) {
+        if (isIncomplete(state, row)) {
+            long firstIndex = new SuspendedPart(stored.get(row)).firstIndex;
+            return firstIndex > 0 ? firstIndex : host.snapshotIndex() + 1;
+        }
+        return state.contentOf(row) instanceof SuspendedPart part && part.resumedState == null ? part.firstIndex : 0;
+    }
+
+    /**
+     * Prepares a snapshot of the committed state.
+     *
+     * @param saveStores saves the disk stores of the parts that run in a state
+     */
+    CompletionStage<Saved> save(
+            SharedState state, String folder, Function<SharedState, CompletionStage<Map<Row, Saved>>> saveStores) {
+        Map<Row, SuspendedPart> incomplete = new LinkedHashMap<>();
+        state.catalog.rows().stream()
+                .filter(row -> isIncomplete(state, row))
+                .forEach(row -> incomplete.put(row, new SuspendedPart(stored.get(row))));
+        SharedState base = state.withAll(incomplete, part -> part);
+        List<StoreFile> carriedFiles = new ArrayList<>();
+        Map<String, byte[]> progress = new HashMap<>();
+        for (Row row : base.catalog.rows()) {
+            if (base.stateOf(row) == null && !base.catalog.isRetired(row.name())) {
+                carriedFiles.addAll(files.of(row));
+                progress.compute(row.name(), (name, none) -> rewriteProgress.get(name));
+            }
+        }
+        CompletionStage<Map<Row, Saved>> stores = saveStores.apply(base);
+        CompletionStage<SharedState> parts = stores.thenCombine(withLoggedEvents(incomplete), (saved, carried) -> {
+            saved.forEach((row, own) -> progress.put(row.name(), own.rewriteProgress()));
+            return base.withAll(saved, Saved::value).withAll(carried, part -> part);
+        });
+        next = files.save(folder, carriedFiles, stores)
+                .thenCombine(parts, (all, written) -> {
+                    Value value = new Value(written, new ConcurrentHashMap<>());
+                    return all.isEmpty() ? Saved.of(value) : new Saved(value, folder, all, BytesByPart.join(progress));
+                })
+                .toCompletableFuture();
+        return next;
+    }
+
+    /** Reads the events from the log, because a part may show at any time that it lacks data. */
+    private CompletionStage<Map<Row, SuspendedPart>> withLoggedEvents(Map<Row, SuspendedPart> parts) {
+        if (parts.isEmpty()) {
+            return CompletableFuture.completedFuture(parts);
+        }
+        Map<String, Row> rows = parts.keySet().stream().collect(Collectors.toMap(Row::name, row -> row));
+        return host.readForCarrying(
+                        rows.keySet(),
+                        (name, event) -> parts.computeIfPresent(rows.get(name), (row, part) -> part.with(event)))
+                .thenApply(done -> parts);
+    }
+
+    /** See {@link org.uitto.replicated.internal.machine.Parts#onSnapshotStored}. */
+    void onStored(SnapshotBytes bytes, long stateOffset) {
+        if (next == null) {
+            return;
+        }
+        Saved snapshot = next.join();
+        next = null;
+        Value value = (Value) snapshot.value();
+        value.sections().forEach((row, section) -> {
+            StoredPart latest = new StoredPart(section, bytes, stateOffset);
+            stored.put(row, latest);
+            if (value.state().contentOf(row) instanceof SuspendedPart part && part.stored != null) {
+                part.stored.moveTo(latest);
+            }
+        });
+        use(snapshot);
+    }
+}

@@ -201,6 +201,7 @@ final class Rollouts {
             }
             types.checkService();
         }
+        mayRollBackBesideBusyTypes();
         if (plan == null) {
             sharedLog.mayRestartAll(current());
             sharedLog.mayWithholdType(() -> forEachReplica(this::requestSnapshot));
@@ -253,10 +254,7 @@ final class Rollouts {
     void mayRollBackDuringSplit(Runnable serviceCheck) {
         Set<Edit> release = current();
         // With a short log, these classes would soon give up the values.
-        if (!release.contains(Edit.FILL_FIELD)
-                || release.contains(Edit.REMOVE_MIGRATION)
-                || program.has(Feature.JACKSON)
-                || program.has(Operation.UPGRADE)
+        if (!hasFilledField(release)
                 || cluster.setup().hasFaults()
                 || cluster.setup().snapshotAfterBytes() < Long.MAX_VALUE
                 || !program.has(Operation.SPLIT)
@@ -271,7 +269,7 @@ final class Rollouts {
         cluster.count("RELEASE: ROLLED BACK DURING A SPLIT");
         cluster.clients().setIdle(true);
         forEachReplica(this::awaitMigration);
-        forEachReplica((group, node) -> cluster.retry("No snapshot was taken", () -> requestSnapshot(group, node)));
+        forEachReplica(this::awaitSnapshot);
         commands.process().entities().split(slice, TIMEOUT);
         Supplier<Optional<Split>> pending = () -> cluster.invariants().layout().pending();
         cluster.world()
@@ -288,6 +286,43 @@ final class Rollouts {
         cluster.await(
                 "A split did not finish after a rollback", () -> pending.get().isEmpty(), pending);
         cluster.clients().setIdle(false);
+    }
+
+    /** Runs classes that skip the values of a field while the other types write, and then the current release again. */
+    private void mayRollBackBesideBusyTypes() {
+        Set<Edit> release = current();
+        if (!cluster.setup().isShared() || !hasFilledField(release)) {
+            return;
+        }
+        cluster.awaitOperations();
+        cluster.count("RELEASE: ROLLED BACK BESIDE BUSY TYPES");
+        cluster.clients().setIdle(true);
+        forEachReplica(this::awaitMigration);
+        forEachReplica(this::awaitSnapshot);
+        Set<Edit> older = current();
+        MIGRATION.forEach(older::remove);
+        for (int start = 0; start < 2; start++) { // The second reads what the first has carried.
+            cluster.nodes().forEach(node -> restart(node, older));
+            for (int round = 0; round < 2; round++) {
+                types.checkService();
+                forEachReplica(this::awaitSnapshot);
+            }
+        }
+        cluster.nodes().forEach(node -> restart(node, release));
+        types.checkService();
+        cluster.clients().setIdle(false);
+    }
+
+    /** Returns whether the classes before {@link #MIGRATION} can run on the data of a release, and skip its values. */
+    private boolean hasFilledField(Set<Edit> release) {
+        return release.contains(Edit.FILL_FIELD)
+                && !release.contains(Edit.REMOVE_MIGRATION)
+                && !program.has(Feature.JACKSON)
+                && !program.has(Operation.UPGRADE);
+    }
+
+    private void awaitSnapshot(String group, NodeId node) {
+        cluster.retry("No snapshot was taken", () -> requestSnapshot(group, node));
     }
 
     /** Starts a canary that cannot read the idle entity, because of a bug or because its migration was skipped. It must not become ready. */

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,9 +19,13 @@ import org.uitto.backup.BackupStatus;
 import org.uitto.backup.BackupSummary;
 import org.uitto.backup.GroupBackup;
 import org.uitto.backup.UnusableBackupException;
+import org.uitto.tools.operations.Finding.Kind;
 
 /** Renders the results of backup and restore as text. */
 final class BackupText {
+    /** The same as in the alert on the age of backups. */
+    private static final Duration AGE_TOLERANCE = Duration.ofMinutes(5);
+
     private BackupText() {}
 
     static String written(Path file, BackupReport report) {
@@ -39,23 +44,29 @@ final class BackupText {
                         .orElse("no restore point is known yet.");
     }
 
-    static List<String> problems(BackupStatus status) {
-        return status.problems().stream().map(problem -> "On " + problem).toList();
-    }
-
-    static List<String> warnings(BackupStatus status) {
-        List<String> warnings = new ArrayList<>();
+    /** Returns why the backups do not protect the cluster's data. */
+    static List<Finding> problems(BackupStatus status) {
+        List<Finding> problems = new ArrayList<>();
+        status.problems().forEach(problem -> problems.add(Kind.BACKUP_LOCATION.of("On " + problem)));
         status.errors().stream()
                 .filter(error -> !status.problems().contains(error))
-                .forEach(error -> warnings.add("Backups fail on " + error));
-        status.notices().forEach(notice -> warnings.add("On " + notice));
+                .forEach(error -> problems.add(Kind.BACKUP.of("Backups fail on " + error)));
         if (!status.omitted().isEmpty()) {
-            warnings.add(
-                    "Restore points are partial, because " + status.omitted()
-                            + " cannot be copied. Deploy, repair or retire these groups."
-                            + " Until then their last copies do not expire, and may keep erased entities for which \"erase\" has reported no time.");
+            problems.add(
+                    Kind.BACKUP.of(
+                            "Restore points are partial, because " + status.omitted()
+                                    + " cannot be copied. Deploy, repair or retire these groups."
+                                    + " Until then their last copies do not expire, and may keep erased entities for which \"erase\" has reported no time."));
         }
-        return warnings;
+        if (status.age().compareTo(status.interval().multipliedBy(2).plus(AGE_TOLERANCE)) > 0) {
+            problems.add(Kind.BACKUP.of(
+                    "The next restore point is overdue. See UittoBackupStale in docs/operate/runbook.md."));
+        }
+        return problems;
+    }
+
+    static List<String> notices(BackupStatus status) {
+        return status.notices().stream().map(notice -> "On " + notice).toList();
     }
 
     /** Returns a warning if groups are missing from the backup, or may be. */

@@ -54,6 +54,12 @@ record ClusterView(
 
     /** A replica, with the address of its node. */
     record Replica(String contact, ReplicaStatus status) {
+        /** Returns whether its release skips stored values, or is incompatible with them. */
+        boolean lacksClasses() {
+            return status.release().skipsData()
+                    || !status.release().incompatibilities().isEmpty();
+        }
+
         GroupId group() {
             return status.group().group();
         }
@@ -341,6 +347,15 @@ record ClusterView(
         replicas()
                 .forEach(replica ->
                         problemOf(replica).map(Kind.UNHEALTHY_REPLICA::of).ifPresent(problems::add));
+        byGroup().forEach((group, replicas) -> {
+            if (!replicas.isEmpty() && replicas.stream().allMatch(Replica::lacksClasses)) {
+                problems.add(
+                        Kind.UNREADABLE_DATA.of(
+                                "No responding replica of " + group
+                                        + " runs a release that can read all of its data, so its backups and erasures are at risk."
+                                        + " Deploy a release that can, or give up the values of a field with @Removed; see docs/reference/releases.md."));
+            }
+        });
         problems.addAll(Kind.FAILED_TYPE.ofAll(sharedTypes().problems(PartStatus.State.FAILED)));
         replicas().forEach(replica -> problems.addAll(Kind.FAILED_ENTITY.ofAll(failedEntities(replica))));
         replicas()

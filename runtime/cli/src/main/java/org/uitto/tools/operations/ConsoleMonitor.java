@@ -40,9 +40,6 @@ final class ConsoleMonitor {
 
     private static final int MESSAGES_PER_KIND = 20;
 
-    /** The same as in the alert on the age of backups. */
-    private static final Duration BACKUP_TOLERANCE = Duration.ofMinutes(5);
-
     private record Sample(TimestampedClusterView cluster, JsonLine json, long nanos) {}
 
     private record Backlog(List<JsonLine> groups, List<Finding> findings, Set<GroupId> led, long nanos) {}
@@ -112,8 +109,8 @@ final class ConsoleMonitor {
                 .status(view.replies().keySet(), timeout)
                 .toCompletableFuture()
                 .join();
-        backups.map(BackupText::problems).map(Kind.BACKUP_LOCATION::ofAll).ifPresent(findings::addAll);
-        backups.ifPresent(status -> findings.addAll(Kind.BACKUP.ofAll(backupWarnings(status))));
+        backups.map(BackupText::problems).ifPresent(findings::addAll);
+        backups.map(BackupText::notices).map(Kind.ADVICE::ofAll).ifPresent(findings::addAll);
         findings.addAll(messageFindings(view));
         if (view.groups().isEmpty() && !view.replies().isEmpty()) {
             findings.add(Kind.UNCHECKED.of("The nodes that respond have not started any group."));
@@ -200,14 +197,6 @@ final class ConsoleMonitor {
         return Optional.ofNullable(latestBacklog)
                 .filter(backlog -> since(backlog.nanos()).compareTo(age) < 0
                         && backlog.led().containsAll(ledGroups(view)));
-    }
-
-    private static List<String> backupWarnings(BackupStatus status) {
-        List<String> warnings = new ArrayList<>(BackupText.warnings(status));
-        if (status.age().compareTo(status.interval().multipliedBy(2).plus(BACKUP_TOLERANCE)) > 0) {
-            warnings.add(BackupText.status(status));
-        }
-        return warnings;
     }
 
     /** Lists the problems only if there may be any, because that request opens a session. */

@@ -61,6 +61,16 @@ record Finding(Kind kind, String text) {
                 "Backups are not where they should be",
                 "Check the location on these nodes. See UittoBackupLocation in docs/operate/runbook.md.",
                 "status"),
+        BACKUP(
+                Severity.PROBLEM,
+                "Backups are late or incomplete",
+                "Check the location, and the log of the node that makes them; see docs/operate/backup.md.",
+                ""),
+        UNREADABLE_DATA(
+                Severity.PROBLEM,
+                "No node can read all data of a group",
+                "Deploy a release that can; see docs/operate/releases.md.",
+                "status"),
         INCOMPATIBLE_RELEASE(
                 Severity.WARNING,
                 "A release is incompatible with stored data",
@@ -72,11 +82,6 @@ record Finding(Kind kind, String text) {
                 "This is normal during a rolling update. Otherwise see UittoTypeNotRunning in docs/operate/runbook.md.",
                 "status"),
         DELAYED_MESSAGE(Severity.WARNING, "Delayed messages", "They are retried automatically.", ""),
-        BACKUP(
-                Severity.WARNING,
-                "Backups are late or incomplete",
-                "Check the location, and the log of the node that makes them; see docs/operate/backup.md.",
-                ""),
         CONNECTION(Severity.WARNING, "Connections and certificates", "See docs/operate/security.md.", ""),
         PLACEMENT(Severity.WARNING, "Reduced fault tolerance", "Review the plan for moving replicas.", "balance"),
         UNCHECKED(Severity.WARNING, "Incomplete checks", "The console keeps trying.", ""),

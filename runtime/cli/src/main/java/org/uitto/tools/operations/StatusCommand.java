@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description =
-                "Prints the status of each replica of each group. Exits with 0 if all nodes respond, each group has a leader, every replica is participating and no node has a wrong backup location; otherwise with 1. Warnings, such as those about failing backups, do not change the exit code.")
+                "Prints the status of each replica of each group. Exits with 0 if all nodes respond, each group has a leader, every replica is participating, and neither data nor backups are at risk; otherwise with 1. Warnings, such as those about certificates, do not change the exit code.")
 public final class StatusCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -118,8 +118,8 @@ public final class StatusCommand implements Callable<Integer> {
                 .status(all.replies().keySet(), cluster.timeout())
                 .toCompletableFuture()
                 .join();
-        backups.map(BackupText::problems).ifPresent(problems::addAll);
-        backups.map(BackupText::warnings).ifPresent(warnings::addAll);
+        backups.map(BackupText::problems).orElse(List.of()).forEach(problem -> problems.add(problem.text()));
+        backups.map(BackupText::notices).ifPresent(warnings::addAll);
         Set<Object> now = withoutTimes(view);
         backups.flatMap(BackupStatus::lastPoint).ifPresent(now::add);
         now.addAll(problems);

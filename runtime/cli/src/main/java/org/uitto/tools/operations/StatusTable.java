@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.uitto.access.Connections;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
@@ -77,12 +78,22 @@ final class StatusTable {
             }
         }
         List<String> lines = new ArrayList<>();
-        byClass.forEach((name, places) -> lines.add("An old version of " + name + " is still stored: "
-                + places.entrySet().stream()
-                        .map(place -> kebabCase(place.getKey()) + " of " + describe(place.getValue()))
-                        .collect(Collectors.joining("; "))
-                + ". Keep the code that reads it."));
+        byClass.forEach((name, places) -> {
+            String where = " version of " + name + " is still stored: "
+                    + places.entrySet().stream()
+                            .map(place -> kebabCase(place.getKey()) + " of " + describe(place.getValue()))
+                            .collect(Collectors.joining("; "));
+            lines.add(
+                    places.values().stream().flatMap(List::stream).allMatch(StatusTable::mayLackCode)
+                            ? "Another" + where + ". It may be from a release with fields or types that this one lacks."
+                            : "An old" + where + ". Keep the code that reads it.");
+        });
         return lines;
+    }
+
+    private static boolean mayLackCode(Replica replica) {
+        return replica.lacksClasses()
+                || replica.status().parts().stream().anyMatch(part -> part.state() == PartStatus.State.SUSPENDED);
     }
 
     static List<String> incompatibilities(ClusterView view) {

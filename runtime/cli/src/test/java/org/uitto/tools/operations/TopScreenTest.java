@@ -20,6 +20,7 @@ import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
@@ -165,6 +166,38 @@ class TopScreenTest {
                 List.of(
                         "An old version of Paid is still stored: disk-store of cart on node b; stash of cart on node b. Keep the code that reads it."),
                 StatusTable.oldVersions(view));
+    }
+
+    private static ReplicaStatus skippingData(ReplicaStatus of) {
+        OldVersions versions = new OldVersions(false, List.of(new OldVersions.Use("Paid", OldVersions.Place.EVENTS)));
+        return new ReplicaStatus(
+                of.group(),
+                5,
+                false,
+                1,
+                "",
+                FailedEntities.NONE,
+                Optional.empty(),
+                versions,
+                List.of(),
+                new ReleaseStatus(false, 0, true, List.of()),
+                List.of());
+    }
+
+    @Test
+    void skippedDataIsAProblemOnceNoReplicaCanReadIt() {
+        ReplicaStatus follower = skippingData(follows("cart", 5, Optional.empty()));
+        ClusterView rollout = view(List.of(leads("cart", 5, 0)), List.of(follower));
+        ClusterView rollback = view(List.of(skippingData(leads("cart", 5, 0))), List.of(follower));
+
+        assertEquals(List.of(), rollout.problems());
+        assertEquals(
+                List.of(Finding.Kind.UNREADABLE_DATA),
+                rollback.findings().stream().map(Finding::kind).toList());
+        assertEquals(
+                List.of("Another version of Paid is still stored: events of cart on node a and 1 more."
+                        + " It may be from a release with fields or types that this one lacks."),
+                StatusTable.oldVersions(rollback));
     }
 
     @Test

@@ -135,8 +135,10 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
     /**
      * A snapshot of the state machine after the committed entry at {@code index}; it may still be being serialized. The
      * reply is {@link StateMachineNotification.SnapshotEnded}.
+     *
+     * @param generation that of the {@link StateMachineNotification.SnapshotRestored} from which the state descends; 0 without any
      */
-    record SnapshotTaken(long index, SnapshotDraft draft) implements RaftInput {}
+    record SnapshotTaken(long index, SnapshotDraft draft, int generation) implements RaftInput {}
 
     /** Requests the description of the current snapshot. The reply is {@link StateMachineNotification.SnapshotInUse}. */
     record GetSnapshot() implements RaftInput {}

@@ -40,6 +40,9 @@ final class SnapshotCoordinator {
     /** The snapshots that were offered to replace the state. The storage ignores offers while it fetches files. */
     private final Set<SnapshotInfo> replacements = new HashSet<>();
 
+    /** The number of times that the state was replaced. */
+    private int generation;
+
     SnapshotCoordinator(RaftSetup setup, Supplier<Logger> logger, ActorRef storage, LogView log) {
         this.setup = setup;
         this.logger = logger;
@@ -51,10 +54,12 @@ final class SnapshotCoordinator {
         storage.tell(request, ActorRef.noSender());
     }
 
-    /** Stores a snapshot from the state machine, unless the log has been compacted beyond it. */
+    /** Stores a snapshot from the state machine, unless the log has been compacted beyond it, or its state was replaced. */
     void save(SnapshotTaken taken) {
         long index = taken.index();
-        if (index > log.base().index() && index <= log.last().index()) {
+        if (taken.generation() == generation
+                && index > log.base().index()
+                && index <= log.last().index()) {
             tell(new SnapshotStorage.Save(
                     log.positionAt(index), log.configurationAt(index).orElse(setup.configuration()), taken.draft()));
         } else {
@@ -137,7 +142,8 @@ final class SnapshotCoordinator {
                         fetched.snapshot().info(),
                         setup.group());
         LogPosition position = fetched.snapshot().position();
-        SnapshotRestored restored = new SnapshotRestored(position, fetched.bytes());
+        generation += replaces ? 1 : 0;
+        SnapshotRestored restored = new SnapshotRestored(position, fetched.bytes(), generation);
         setup.stateMachine()
                 .tell(
                         replaces

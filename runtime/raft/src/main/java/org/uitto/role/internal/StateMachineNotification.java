@@ -62,8 +62,13 @@ public sealed interface StateMachineNotification extends NoSerializationVerifica
      *
      * @param position the last entry that the snapshot includes
      * @param bytes the contents from {@link RaftInput.SnapshotTaken}, on this node or another
+     * @param generation the number of times that this actor has {@linkplain StateReplaced replaced} the state, including this one
      */
-    record SnapshotRestored(LogPosition position, SnapshotBytes bytes) implements StateMachineNotification {
+    record SnapshotRestored(LogPosition position, SnapshotBytes bytes, int generation)
+            implements StateMachineNotification {
+        public SnapshotRestored(LogPosition position, SnapshotBytes bytes) {
+            this(position, bytes, 0);
+        }
 
         /** The index of the last entry that the snapshot includes. */
         public long index() {

@@ -143,7 +143,7 @@ final class NoticeQueue<State> {
         } else {
             replica.restorer.restore(restored.position(), result.join());
         }
-        replica.snapshots.onRestored(restored.index(), restored.bytes().lengthBytes());
+        replica.snapshots.onRestored(restored);
         if (result != null && result.join().isConverted()) {
             replica.snapshots.makeDue();
         }

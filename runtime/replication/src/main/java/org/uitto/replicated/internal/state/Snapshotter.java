@@ -35,6 +35,7 @@ import org.uitto.replicated.internal.release.RemovedFields;
 import org.uitto.replicated.internal.release.SnapshotControl;
 import org.uitto.replicated.internal.release.StateOrigin;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
+import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 
@@ -97,6 +98,8 @@ public final class Snapshotter implements SnapshotControl {
     private boolean isRetryScheduled;
     private @Nullable SnapshotDraft inProgress;
     private long inProgressIndex;
+    private int inProgressGeneration;
+    private int generation;
     private long latestIndex;
     private Optional<ActorRef<SnapshotOutcome>> requester = Optional.empty();
 
@@ -270,11 +273,12 @@ public final class Snapshotter implements SnapshotControl {
         }
     }
 
-    /** Records that the state was restored from a snapshot at this index. */
-    public void onRestored(long index, long lengthBytes) {
-        latestIndex = index;
+    /** Records that the state was restored from a snapshot. */
+    public void onRestored(SnapshotRestored restored) {
+        latestIndex = restored.index();
+        generation = restored.generation();
         probe.record(Optional.empty());
-        stateBytes = lengthBytes;
+        stateBytes = restored.bytes().lengthBytes();
         bytesSinceSnapshot = 0;
     }
 
@@ -331,6 +335,7 @@ public final class Snapshotter implements SnapshotControl {
         inProgress = draft;
         isForced = false;
         inProgressIndex = applied.index();
+        inProgressGeneration = generation;
         bytesSinceSnapshot = 0;
         Consumer<SnapshotCodec.Content> writeTask = writeTask(draft);
         // Starts only when the log can be compacted: a reader of the log may need the very thread that would block
@@ -446,7 +451,7 @@ public final class Snapshotter implements SnapshotControl {
         if (inProgress == null) {
             return;
         } else if (prepared.failure() == null) {
-            raft.accept(new SnapshotTaken(inProgressIndex, inProgress));
+            raft.accept(new SnapshotTaken(inProgressIndex, inProgress, inProgressGeneration));
         } else {
             onEnded(Optional.of(prepared.failure().toString()));
         }

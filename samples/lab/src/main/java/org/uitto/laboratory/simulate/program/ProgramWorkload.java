@@ -225,6 +225,7 @@ public final class ProgramWorkload implements Workload {
         }
         long startNanos = world.nowNanos();
         rollouts.mayRollBackDuringSplit(this::checkOlderRelease);
+        rollouts.mayRollBackBesideBusyTypes(this::checkOlderRelease);
         if (program.style() == Program.Style.DURABLE_STATE && world.nowNanos() > startNanos) {
             client.requests.forEach(request ->
                     request.mayMeetOlderRelease |= request.isInProgress() || request.failedNanos >= startNanos);

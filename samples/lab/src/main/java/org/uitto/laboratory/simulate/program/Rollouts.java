@@ -201,7 +201,6 @@ final class Rollouts {
             }
             types.checkService();
         }
-        mayRollBackBesideBusyTypes();
         if (plan == null) {
             sharedLog.mayRestartAll(current());
             sharedLog.mayWithholdType(() -> forEachReplica(this::requestSnapshot));
@@ -289,7 +288,7 @@ final class Rollouts {
     }
 
     /** Runs classes that skip the values of a field while the other types write, and then the current release again. */
-    private void mayRollBackBesideBusyTypes() {
+    void mayRollBackBesideBusyTypes(Runnable serviceCheck) {
         Set<Edit> release = current();
         if (!cluster.setup().isShared() || !hasFilledField(release)) {
             return;
@@ -303,6 +302,7 @@ final class Rollouts {
         MIGRATION.forEach(older::remove);
         for (int start = 0; start < 2; start++) { // The second reads what the first has carried.
             cluster.nodes().forEach(node -> restart(node, older));
+            serviceCheck.run();
             for (int round = 0; round < 2; round++) {
                 types.checkService();
                 forEachReplica(this::awaitSnapshot);

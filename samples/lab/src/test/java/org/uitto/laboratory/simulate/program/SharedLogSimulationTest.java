@@ -71,6 +71,13 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_RELEASES, 9, 23), "RELEASE: LATE INIT");
     }
 
+    /** In seed 10, a replica has started a snapshot when the older one of a peer replaces its state. */
+    @Tag("thorough")
+    @Test
+    void aRollbackBesideBusyTypesLosesNothing() {
+        assertChoices(run(ClusterPreset.SHARED_RELEASES, 6, 10), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
+    }
+
     @Tag("thorough")
     @Test
     void transactionsAreStrictlySerializable() {
@@ -122,6 +129,7 @@ class SharedLogSimulationTest {
                         "RELEASE: REMOVE_SHARED_LOG",
                         "RELEASE: LATE INIT",
                         "RELEASE: TYPE WITHHELD",
+                        "RELEASE: ROLLED BACK BESIDE BUSY TYPES",
                         "RELEASE: RESTART WITHOUT THE SETTING"));
     }
 }

@@ -82,7 +82,7 @@ class CarriedPartTest {
             cluster.awaitRunning("a", 1);
         }
         EntityTypeKey<RecordCommand<R>> key = RecordBehavior.typeKey("Card");
-        ClusterSharding.get(system).init(Entity.of(key, factory::apply));
+        ClusterSharding.get(system).init(Entity.of(key, context -> factory.apply(context)));
         cluster.awaitRunning("a", 2);
         return Records.of(system, key).blocking().withTimeout(TIMEOUT);
     }

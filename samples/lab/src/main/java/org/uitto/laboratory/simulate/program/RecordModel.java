@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.events.EventEnvelope;
@@ -71,7 +72,7 @@ final class RecordModel {
 
     private static Object apply(TransactionCall call, Step step, Map<String, Item> records, List<Change> changes) {
         Optional<Item> stored = Optional.ofNullable(records.get(step.id()));
-        Optional<Item> created = Optional.of(new Item(call.id, step.bucket(), 0));
+        Optional<Item> created = Optional.of(Item.created(call.id, step.bucket()));
         Function<Optional<Item>, Boolean> store = value -> {
             records.compute(step.id(), (id, old) -> value.orElse(null));
             return changes.add(new Change(step.id(), value));
@@ -86,7 +87,11 @@ final class RecordModel {
             case GET -> stored;
             case PUT -> store.apply(created);
             case UPDATE -> {
-                Optional<Item> updated = stored.map(item -> new Item(call.id, step.bucket(), item.updateCount() + 1));
+                Optional<Item> updated = stored.map(item -> new Item(
+                        call.id,
+                        step.bucket(),
+                        Stream.concat(item.updaters().stream(), Stream.of(call.id))
+                                .toList()));
                 yield updated.isPresent() && store.apply(updated) ? updated : stored;
             }
             case DELETE -> stored.isPresent() && store.apply(Optional.empty());

@@ -1,6 +1,7 @@
 package org.uitto.laboratory.simulate.program;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.uitto.entity.View;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.transactions.Transaction;
+import org.uitto.entity.transactions.Writes;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
@@ -33,16 +35,25 @@ final class RecordType {
     static final int BUCKET_COUNT = 3;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final View<Item, Item> BY_BUCKET =
-            View.of(KEY, "bucket", 1, (id, item) -> List.of(View.row(Key.of(item.bucket(), id), item)));
 
     /**
      * The record.
      *
      * @param writer the id of the transaction that has stored it
-     * @param updateCount the number of updates since its last {@code create} or {@code put}
+     * @param updaters the transactions that have updated it since its last {@code create} or {@code put}; mutable
      */
-    record Item(long writer, long bucket, int updateCount) implements KryoSerializable {}
+    record Item(long writer, long bucket, List<Long> updaters) implements KryoSerializable {
+        static Item created(long writer, long bucket) {
+            return new Item(writer, bucket, new ArrayList<>());
+        }
+
+        /** Changes this object, as a caller may after any call, and returns its former value. */
+        Item spoil() {
+            Item before = new Item(writer, bucket, List.copyOf(updaters));
+            updaters.add(-1L);
+            return before;
+        }
+    }
 
     enum Method {
         LIST,
@@ -77,30 +88,53 @@ final class RecordType {
         return byProcess.computeIfAbsent(
                 process,
                 first -> new SimulatedEntityType<>(
-                        process.raft(), Entity.of(KEY, Behavior::new).withViews(BY_BUCKET)));
+                        process.raft(), Entity.of(KEY, Behavior::new).withViews(viewOf(process))));
+    }
+
+    /** Its version changes with those of the cart's views, so the leader may lack it during a rollout. */
+    private static View<Item, Item> viewOf(SimulatedProcess process) {
+        int version = Release.of(process.system()).version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW);
+        return View.of(KEY, "bucket", version, (id, item) -> List.of(View.row(Key.of(item.bucket(), id), item)));
+    }
+
+    static void create(Writes tx, long writer, Step step) {
+        Item created = Item.created(writer, step.bucket);
+        tx.create(KEY, step.id, created);
+        created.spoil();
+    }
+
+    private static List<Map.Entry<String, Item>> spoil(Map<String, Item> records) {
+        return records.entrySet().stream()
+                .map(each -> Map.entry(each.getKey(), each.getValue().spoil()))
+                .toList();
     }
 
     /** Performs a step of the transaction {@code writer}, and returns its result. */
     static Object perform(SimulatedProcess caller, Transaction tx, long writer, Step step) {
-        Item created = new Item(writer, step.bucket, 0);
         return switch (step.method) {
             case LIST ->
-                List.copyOf(tx.list(ClusterSharding.get(caller.system())
-                                .query(BY_BUCKET)
-                                .prefix(step.bucket))
-                        .entrySet());
-            case ALL -> List.copyOf(tx.all(KEY).entrySet());
-            case GET -> tx.get(KEY, step.id);
+                spoil(tx.list(ClusterSharding.get(caller.system())
+                        .query(viewOf(caller))
+                        .prefix(step.bucket)));
+            case ALL -> spoil(tx.all(KEY));
+            case GET -> tx.get(KEY, step.id).map(Item::spoil);
             case PUT -> {
+                Item created = Item.created(writer, step.bucket);
                 tx.put(KEY, step.id, created);
+                created.spoil();
                 yield true;
             }
-            case UPDATE -> tx.update(KEY, step.id, item -> new Item(writer, step.bucket, item.updateCount + 1));
+            case UPDATE ->
+                tx.update(KEY, step.id, item -> {
+                            item.updaters.add(writer);
+                            return new Item(writer, step.bucket, item.updaters);
+                        })
+                        .map(Item::spoil);
             case DELETE -> tx.delete(KEY, step.id);
             case CREATE -> {
                 boolean isAbsent = tx.get(KEY, step.id).isEmpty();
                 if (isAbsent) {
-                    tx.create(KEY, step.id, created);
+                    create(tx, writer, step);
                 }
                 yield isAbsent;
             }

@@ -46,6 +46,9 @@ final class Rollouts {
     private final HostedTypes types;
     private final SharedLogRollouts sharedLog;
 
+    /** Runs after each step of a rollout that leaves the nodes with different views. */
+    private final Runnable onMixedViews;
+
     private final Program program;
     private final EntityCluster cluster;
     private final OperatorCommands commands;
@@ -60,7 +63,9 @@ final class Rollouts {
             EntityCluster cluster,
             SeededRandom random,
             @Nullable ReleasePlan plan,
-            HostedTypes types) {
+            HostedTypes types,
+            Runnable onMixedViews) {
+        this.onMixedViews = onMixedViews;
         this.plan = plan;
         this.program = program;
         this.cluster = cluster;
@@ -377,6 +382,10 @@ final class Rollouts {
                 if (!awaitReady(machine, release, mayBeRefused)) {
                     return false;
                 }
+                if (cluster.setup().isShared() && hasMixedViews()) {
+                    onMixedViews.run();
+                    cluster.world().runFor(Duration.ofMillis(100));
+                }
                 for (int i = 0; i < 3 && plan == ReleasePlan.DIRECT_REMOVAL; i++) {
                     cluster.count("RELEASE: " + Edit.OMIT_ANNOUNCEMENT);
                     cluster.faults().handOver();
@@ -386,6 +395,15 @@ final class Rollouts {
             }
         }
         return !mayBeRefused || !isRefused();
+    }
+
+    private boolean hasMixedViews() {
+        return cluster.nodes().stream()
+                        .map(node -> CartView.of(
+                                program, Release.of(cluster.systemOf(node).system())))
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     private boolean awaitReady(NodeId node, Set<Edit> release, boolean mayBeRefused) {

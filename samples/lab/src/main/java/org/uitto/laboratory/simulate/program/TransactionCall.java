@@ -50,6 +50,12 @@ final class TransactionCall {
     /** Whether its function throws after its reads. */
     boolean isAborting;
 
+    /** Whether the network holds its first commit beyond a short timeout, and the function of its first repeat throws. */
+    boolean isDelayed;
+
+    /** Whether its last call was refused, and had started after all others had ended. */
+    boolean isRefusedLast;
+
     /** Whether a move may have had the type outside its log during a call. */
     boolean mayBeOutsideLog;
 
@@ -67,8 +73,11 @@ final class TransactionCall {
         return results.size() + failures.size() < callCount;
     }
 
-    /** Returns whether each call was told that it has no effect. */
+    /** Returns whether each call was told that it has no effect, or the last one for all. */
     boolean isDenied() {
+        if (isRefusedLast) {
+            return true;
+        }
         return failures.size() == callCount
                 && failures.stream()
                         .allMatch(failure -> failure instanceof ReplicationException known
@@ -84,7 +93,8 @@ final class TransactionCall {
 
     @Override
     public String toString() {
-        return (isRun ? "run " : "submit ") + id + (hasKey ? " with a key" : "") + ", sent at " + sentNanos / 1_000_000
+        return (isRun ? "run " : "submit ") + id + (hasKey ? " with a key" : "") + (isDelayed ? ", delayed" : "")
+                + ", sent at " + sentNanos / 1_000_000
                 + " ms, reads " + reads + ", query " + query + ", writes "
                 + writes.stream()
                         .map(write -> write.action.kind() + " " + write.action.id() + " for " + write.entityId)

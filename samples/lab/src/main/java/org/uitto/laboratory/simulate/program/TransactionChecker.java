@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.uitto.entity.EntityEvent;
+import org.uitto.entity.internal.transaction.RangeCommand;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
@@ -99,6 +100,9 @@ final class TransactionChecker {
             checkReads(call, momentsDuring(call), false);
             cluster.count("TRANSACTION: READ ONLY");
         }
+        if (call.isDelayed && call.isRefusedLast) {
+            cluster.count("TRANSACTION: DELAYED AND REFUSED");
+        }
         if (call.observations.size() > call.callCount) {
             cluster.count("TRANSACTION: CONFLICT");
         }
@@ -183,12 +187,7 @@ final class TransactionChecker {
 
     /** Returns the model at each entry between the start and the end of a call. After a move, carts and records have no common order. */
     private List<Moment> momentsDuring(TransactionCall call) {
-        long endRecordIndex = records.indexes.entrySet().stream()
-                .filter(each -> each.getKey().sentNanos > call.endedNanos)
-                .mapToLong(Map.Entry::getValue)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        var ofRecords = records.states.subMap(firstRecordIndexOf(call), endRecordIndex);
+        var ofRecords = records.states.subMap(firstRecordIndexOf(call), endRecordIndexOf(call));
         List<Moment> moments = new ArrayList<>();
         states.subMap(firstIndexOf(call), endIndexOf(call))
                 .forEach((index, carts) -> ofRecords.forEach((recordIndex, items) -> {
@@ -200,6 +199,15 @@ final class TransactionChecker {
                     }
                 }));
         return moments;
+    }
+
+    /** Like {@link #endIndexOf}, for the changes of records. */
+    private long endRecordIndexOf(TransactionCall call) {
+        return records.indexes.entrySet().stream()
+                .filter(each -> each.getKey().sentNanos > call.endedNanos)
+                .mapToLong(Map.Entry::getValue)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Like {@link #firstIndexOf}, for the changes of records. */
@@ -295,7 +303,7 @@ final class TransactionChecker {
                 call.writes.stream().map(write -> write.action.kind()).toList();
         boolean hasUpdates = program.has(Operation.UPDATE);
         if (failure instanceof TransactionRequests.Aborted) {
-            return call.isAborting;
+            return call.isAborting || call.isDelayed;
         } else if (TransactionCall.isOutsideLog(failure)) {
             return call.mayBeOutsideLog;
         } else if (failure instanceof ReplicationException.Refused refused) {
@@ -309,7 +317,9 @@ final class TransactionChecker {
             return kinds.contains(Kind.SEND);
         } else if (failure instanceof ReplicationException.ViewUnavailable unavailable) {
             boolean listsRecords = call.recordReads.stream().anyMatch(step -> step.method() == RecordType.Method.LIST);
-            return unavailable.isBuilding() ? call.query != null || listsRecords : call.query != null && hasUpdates;
+            return (call.query != null || listsRecords)
+                    && (unavailable.isBuilding() || hasUpdates)
+                    && (call.query != null || !lacksView(failure) || mayHaveMetChangesOfRecords(call));
         } else if (failure instanceof ReplicationException.Rejected) {
             return switch (ErrorCode.of(failure)) {
                 case HANDLER_FAILED -> kinds.contains(Kind.FAIL);
@@ -323,7 +333,20 @@ final class TransactionChecker {
                 default -> false;
             };
         }
-        return !cluster.isFailureFree()
+        return (!cluster.isFailureFree() || call.isDelayed)
                 && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+    }
+
+    private static boolean lacksView(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains(RangeCommand.LACKS_VIEW);
+    }
+
+    /** A leader that lacks a view may refuse a query only after a change of its type in each of several attempts. */
+    private boolean mayHaveMetChangesOfRecords(TransactionCall call) {
+        return call.sentNanos <= undoneNanos
+                || records.states
+                                .subMap(firstRecordIndexOf(call), false, endRecordIndexOf(call), false)
+                                .size()
+                        >= 3;
     }
 }

@@ -22,9 +22,9 @@ import org.uitto.entity.transactions.Writes;
 import org.uitto.laboratory.simulate.cluster.Draws;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
+import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.cluster.Sharing;
 import org.uitto.laboratory.simulate.program.CartView.Row;
-import org.uitto.laboratory.simulate.program.RecordType.Item;
 import org.uitto.laboratory.simulate.program.RecordType.Method;
 import org.uitto.laboratory.simulate.program.RecordType.Step;
 import org.uitto.laboratory.simulate.program.TransactionCall.Observation;
@@ -33,8 +33,10 @@ import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Command;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.TransactionScope;
 import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.SimulatedNetwork;
 import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 
@@ -47,6 +49,9 @@ final class TransactionRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(12);
     private static final int MAX_CALLS = 3;
     private static final int MAX_NESTED_RUNS = 2;
+
+    private static final Duration TIMEOUT_OF_DELAYED = Duration.ofMillis(200);
+    private static final Duration DELAY = Duration.ofMillis(700);
 
     /** A blocked call delays the operator, so their number is bounded. */
     private static final int MAX_RUNS_PER_CHECK = 30;
@@ -65,6 +70,7 @@ final class TransactionRequests {
     private final HostedTypes types;
     private final SeededRandom random;
     private final SeededRandom recordRandom;
+    private final SeededRandom delayRandom;
     private final double chance;
     private final Map<SimulatedProcess, Transactions> byProcess = new HashMap<>();
     private final List<SimulatedProcess> blocked = new ArrayList<>();
@@ -79,6 +85,7 @@ final class TransactionRequests {
         this.types = types;
         this.random = world.random("transactions");
         this.recordRandom = world.random("records");
+        this.delayRandom = world.random("delayed calls");
         this.chance = cluster.setup().isShared() ? Program.anyOf(random, 0.0, 0.15, 0.3, 0.6) : 0;
     }
 
@@ -112,6 +119,22 @@ final class TransactionRequests {
                 }));
     }
 
+    /** Lists records in a transaction of the operator, whose view the leader may lack at this step of a rollout. */
+    void listRecords() {
+        later(0, () -> {
+            EntityProcess caller = cluster.commands().process();
+            world.node(caller.process().id()).execute(() -> {
+                if (mayBlock(caller)) {
+                    TransactionCall call = new TransactionCall(calls.size(), world.nowNanos());
+                    call.isRun = true;
+                    call.recordReads.add(anyStep(Method.LIST));
+                    calls.add(call);
+                    run(caller, call);
+                }
+            });
+        });
+    }
+
     /** Two calls of one process would take turns after a conflict, for which the inner one cannot wait. */
     private boolean mayBlock(EntityProcess caller) {
         return caller.process().isAlive() && blocked.size() < MAX_NESTED_RUNS && !blocked.contains(caller.process());
@@ -129,6 +152,11 @@ final class TransactionRequests {
         TransactionCall call = new TransactionCall(calls.size(), world.nowNanos());
         call.isRun = isRun;
         call.hasKey = client.usesKeys && random.chance(0.3);
+        call.isDelayed = call.hasKey
+                && !isRun
+                && hasFences()
+                && cluster.setup().clients().contains(sender.process().id())
+                && delayRandom.chance(0.4);
         if (isRun) {
             client.entityIds.stream().filter(id -> random.chance(0.6)).forEach(call.reads::add);
             List<CartView> views = CartView.of(
@@ -163,6 +191,11 @@ final class TransactionRequests {
         }
         calls.add(call);
         return call;
+    }
+
+    /** They need protocol version 8. */
+    private boolean hasFences() {
+        return !program.has(Operation.UPGRADE);
     }
 
     private void addRecordSteps(TransactionCall call) {
@@ -205,6 +238,7 @@ final class TransactionRequests {
                 sender.process(),
                 process -> Transactions.simulated(process.raft(), this::block).withTimeout(TIMEOUT));
         call.callCount++;
+        call.isRefusedLast = false;
         Transactions used = call.id % 3 == 0 ? all.in(Sharing.LOG) : all; // The only log, so the model is the same.
         return call.hasKey ? used.withIdempotencyKey("key-" + call.id, "transaction " + call.id) : used;
     }
@@ -242,11 +276,19 @@ final class TransactionRequests {
 
     private void submit(EntityProcess sender, TransactionCall call) {
         List<Replies> own = new ArrayList<>();
+        int number = call.callCount;
+        boolean isAlone = !call.isInProgress();
         CompletableFuture<StatusReply<View>> result = transactionsFor(sender, call)
+                .withTimeout(call.isDelayed && number == 0 ? TIMEOUT_OF_DELAYED : TIMEOUT)
                 .submit(tx -> {
+                    if (call.isDelayed && number == 0) {
+                        delayMessagesOf(sender, DELAY);
+                        later(DELAY.toMillis(), () -> delayMessagesOf(sender, Duration.ZERO));
+                    } else if (call.isDelayed && number == 1) {
+                        throw new Aborted();
+                    }
                     own.add(write(sender, call, tx));
-                    call.recordWrites.forEach(
-                            step -> tx.create(RecordType.KEY, step.id(), new Item(call.id, step.bucket(), 0)));
+                    call.recordWrites.forEach(step -> RecordType.create(tx, call.id, step));
                     return own.get(0).ofCarts.get(call.writes.size() - 1);
                 })
                 .toCompletableFuture()
@@ -255,13 +297,28 @@ final class TransactionRequests {
             if (failure == null) {
                 call.writes.get(call.writes.size() - 1).replies.add(reply);
             }
+            call.isRefusedLast = isAlone && call.callCount == number + 1 && isRefusal(failure) && hasFences();
             onOutcome(call, own, reply, failure);
         }));
         world.node(sender.process().id())
                 .onDeath(() -> result.completeExceptionally(new TimeoutException("The sender has stopped")));
-        if (call.hasKey && call.callCount == 1 && random.chance(0.3)) {
+        if (call.hasKey && call.callCount == 1 && !call.isDelayed && random.chance(0.3)) {
             repeat(call, random.below(3)); // Both calls may miss the key.
         }
+    }
+
+    private void delayMessagesOf(EntityProcess sender, Duration delay) {
+        cluster.nodes()
+                .forEach(node -> world.network()
+                        .slow(new SimulatedNetwork.Link(sender.process().id(), node), delay));
+    }
+
+    /** Returns whether a failure shows that the leader has found the key unused. */
+    private static boolean isRefusal(@Nullable Throwable failure) {
+        Throwable cause = failure == null ? null : StageFailures.causeOf(failure);
+        return cause instanceof Aborted
+                || cause instanceof ReplicationException.Refused
+                || cause instanceof ReplicationException.DuplicateKey;
     }
 
     private void run(EntityProcess caller, TransactionCall call) {
@@ -332,7 +389,11 @@ final class TransactionRequests {
                 own.get(0).checksOfCounters.forEach(Runnable::run);
             }
         }
-        if (call.hasKey && call.callCount < MAX_CALLS && random.chance(failure == null ? 0.4 : 0.7)) {
+        if (call.isDelayed && call.callCount == 1) {
+            repeat(call, 0);
+        } else if (call.hasKey
+                && call.callCount < MAX_CALLS
+                && random.chance(failure == null || call.isDelayed ? 0.4 : 0.7)) {
             repeat(call, random.below(random.chance(0.5) ? 10 : 3_000));
         }
     }

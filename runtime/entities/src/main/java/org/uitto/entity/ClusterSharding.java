@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.LoggerFactory;
 import org.uitto.Raft;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.host.EntityCommands;
 import org.uitto.entity.internal.host.EntityInspector;
 import org.uitto.entity.internal.routing.EntityIdPager;
@@ -27,8 +28,10 @@ import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.SharedLogSettings;
 import org.uitto.entity.internal.routing.ViewReader;
+import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
+import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
@@ -235,6 +238,30 @@ public final class ClusterSharding implements Extension {
     public CompletionStage<Integer> count(
             EntityTypeKey<?> typeKey, GroupLayout layout, EntityGroup group, Duration timeout) {
         return groupsOf(typeKey).count(layout.rangeOf(layout.ownerOf(group.minSlice())), timeout);
+    }
+
+    /**
+     * Reads many records at once, as {@code Records.list} and {@code Records.all} do for a long result. Each group is
+     * read at one moment. Prefer those methods, which also succeed if a node fails meanwhile, and before protocol
+     * version 8.
+     *
+     * @param query selects and orders the records; empty for all, in the order of their ids
+     * @throws IllegalStateException if the query has {@code skip} or {@code skipFailed}
+     */
+    public CompletionStage<Map<String, Object>> readRecords(
+            EntityTypeKey<?> typeKey, Optional<ViewQuery<?>> query, Duration timeout) {
+        if (query.isPresent() && !query.get().view().typeKey().equals(typeKey)) {
+            throw new InvalidArgumentException("The records of " + typeKey.name() + " cannot list the "
+                    + query.get().view());
+        }
+        return CompletionStageConverter.of(
+                system,
+                new EntityScan(this::groupsOf, List.of(typeKey))
+                        .records(
+                                query.map(own -> own.view().name()).orElse(""),
+                                query.map(own -> own.view().version()).orElse(0),
+                                query.map(ViewQuery::rangeInTransaction).orElse(ViewRange.ALL),
+                                timeout));
     }
 
     /**

@@ -130,6 +130,7 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(ScanMessage.End.class, 976);
         registrations.register(ViewRange.class, 977);
         registrations.register(Column.class, 978);
+        registrations.register(ScanMessage.StatePage.class, 979);
         registrations.register(
                 entityRefClass(),
                 499,

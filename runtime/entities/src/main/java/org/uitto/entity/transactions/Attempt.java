@@ -43,6 +43,9 @@ final class Attempt implements Transaction {
      */
     private record Known(Optional<?> before, String version, Optional<?> value, boolean isWritten) {}
 
+    /** A procedure on a held state may read any number of records. It writes none, so it can read them again. */
+    private static final int MAX_KNOWN_HELD_RECORDS = 50_000;
+
     private final Reads reads;
     final WriteSteps writes;
     private final TransactionClient client;
@@ -59,7 +62,9 @@ final class Attempt implements Transaction {
         this.client = client;
         this.completeVersions = completeVersions;
         this.writes = writes;
-        this.reads = writes.purpose == WriteSteps.Purpose.CLOSURE ? reads : new ProcedureReads(reads, writes);
+        this.reads = writes.purpose == WriteSteps.Purpose.CLOSURE || reads instanceof HeldReads
+                ? reads
+                : new ProcedureReads(reads, writes);
     }
 
     @Override
@@ -133,6 +138,7 @@ final class Attempt implements Transaction {
         }
         Known known = records.get(id);
         if (known == null) {
+            forgetIfMany();
             known = known(reads.get(type, entityId));
             records.put(id, known);
         } else {
@@ -214,8 +220,36 @@ final class Attempt implements Transaction {
         return recordsOf(type, reads.entityIds(type));
     }
 
+    @Override
+    public <T> Stream<Map.Entry<String, T>> stream(EntityTypeKey<RecordCommand<T>> type) {
+        writes.requireOpen();
+        return reads.held(type, writes).stream(type);
+    }
+
+    @Override
+    public <T> Stream<Map.Entry<String, T>> stream(EntityTypeKey<RecordCommand<T>> type, ViewQuery<?> query) {
+        writes.requireOpen();
+        if (!query.view().typeKey().equals(type)) {
+            throw new IllegalArgumentException("The records of " + type.name() + " cannot list the " + query.view());
+        }
+        return reads.held(type, writes).stream(query);
+    }
+
+    @Override
+    public <Value> Stream<ViewRow<Value>> streamRows(ViewQuery<Value> query) {
+        writes.requireOpen();
+        return reads.held(query.view().typeKey(), writes).streamRows(query);
+    }
+
+    private void forgetIfMany() {
+        if (reads instanceof HeldReads && records.size() >= MAX_KNOWN_HELD_RECORDS) {
+            records.clear();
+        }
+    }
+
     /** Reads the records of a protected query. If one has gone since, the commit finds that conflict. */
     private <T> Map<String, T> recordsOf(EntityTypeKey<?> type, List<String> ids) {
+        forgetIfMany();
         List<String> unknown = ids.stream()
                 .filter(id -> !records.containsKey(new Id(type, id)))
                 .toList();

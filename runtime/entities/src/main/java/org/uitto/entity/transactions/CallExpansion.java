@@ -20,6 +20,7 @@ final class CallExpansion {
     private final TransactionClient client;
     private final CallRequest call;
     private final WriteSteps writes;
+    private final ProcedureCall.Source source;
     private final StateReads reads;
 
     /** The first entity type that the procedure has used, and whose part the call does not name. */
@@ -28,16 +29,16 @@ final class CallExpansion {
     CallExpansion(TransactionClient client, CallRequest call, ProcedureCall.Source source) {
         this.client = client;
         this.call = call;
+        this.source = source;
         this.writes = new WriteSteps(client, call.isRead() ? WriteSteps.Purpose.READ : WriteSteps.Purpose.CALL);
         this.reads = new StateReads(client, source, writes, this::partOf);
     }
 
     private String partOf(EntityTypeKey<?> type) {
         String name = type.name();
-        for (String part : call.parts()) {
-            if (part.length() - name.length() == part.indexOf('-') + 1 && part.endsWith(name)) {
-                return part;
-            }
+        String part = call.partOf(name);
+        if (part != null) {
+            return part;
         }
         missingType = missingType == null ? name : missingType;
         throw new ProcedureCall.Interruption();
@@ -55,20 +56,24 @@ final class CallExpansion {
             Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
             expansion = commit(writes.collect(() -> procedure.run(attempt)));
         } catch (ProcedureCall.Interruption e) {
-            if (missingType == null && reads.fallbackReason == null) {
+            if (missingType == null && reads.fallbackReason == null && !reads.needsHeldState) {
                 throw e;
             }
             expansion = Expansion.of(TransactionOutcome.done(List.of())); // Replaced below.
         } catch (Throwable thrown) {
-            Throwable failure = ApplicationExceptionPolicy.contain(thrown);
-            expansion = Expansion.of(TransactionOutcome.of(
-                    Kind.THROWN, RemoteStackTrace.of(failure), List.of(StatusReply.error(failure))));
+            expansion = Expansion.of(thrown(ApplicationExceptionPolicy.contain(thrown)));
         }
         // The procedure may have caught the interruption.
         if (missingType != null) {
             return withoutResult(Kind.NEEDS_TYPE, missingType);
+        } else if (reads.needsHeldState) {
+            return Expansion.of(HeldCall.start(client, call, source));
         }
         return reads.fallbackReason == null ? expansion : withoutResult(Kind.FALLBACK, reads.fallbackReason);
+    }
+
+    static TransactionOutcome thrown(Throwable failure) {
+        return TransactionOutcome.of(Kind.THROWN, RemoteStackTrace.of(failure), List.of(StatusReply.error(failure)));
     }
 
     private static Expansion withoutResult(Kind kind, String text) {

@@ -35,6 +35,17 @@ record CallRequest(
         return InPart.keyOf("", Long.toString(number));
     }
 
+    /** Returns the part of an entity type; null if the call names none. */
+    @Nullable
+    String partOf(String type) {
+        for (String part : parts) {
+            if (part.length() - type.length() == part.indexOf('-') + 1 && part.endsWith(type)) {
+                return part;
+            }
+        }
+        return null;
+    }
+
     TransactionKey transactionKey() {
         return new TransactionKey(key, fingerprint);
     }

@@ -77,6 +77,11 @@ final class FirstTypeSearch implements Reads {
     }
 
     @Override
+    public HeldReads held(EntityTypeKey<?> type, WriteSteps writes) {
+        throw end(type);
+    }
+
+    @Override
     public void onRepeatedRead() {
         // It has only the procedure's own writes.
     }

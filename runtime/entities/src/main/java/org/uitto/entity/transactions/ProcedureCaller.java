@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.scan.ChunkReader;
 import org.uitto.entity.internal.transaction.OpenPart;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.internal.admin.Deadline;
@@ -174,11 +175,33 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
             more.add(new EntityTypeKey<>(text));
             types = List.copyOf(more);
             send();
+        } else if (outcome.kind() == TransactionOutcome.Kind.RUNNING) {
+            HeldCall.outcomeOf(client, outcome, procedure.getClass().getName(), deadline.remaining())
+                    .whenCompleteAsync(this::onHeldOutcome, client.callbacks);
         } else if (outcome.kind() == TransactionOutcome.Kind.FALLBACK) {
             runHere("the replica's release cannot run it: " + text);
         } else {
             client.typesOfCalls.merge(kind(), types, (known, own) -> own.size() > known.size() ? own : known);
             complete(outcome);
+        }
+    }
+
+    /** A read has no effect, so it starts again after the failure of its node. */
+    private void onHeldOutcome(TransactionOutcome outcome, @Nullable Throwable failure) {
+        Throwable cause = failure == null ? null : StageFailures.causeOf(failure);
+        if (cause == null) {
+            try {
+                onOutcome(outcome);
+            } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        } else if (cause instanceof ChunkReader.Failure scan
+                && scan.isTemporary
+                && deadline.remaining().compareTo(VIEW_RETRY_DELAY.multipliedBy(2)) > 0) {
+            client.node.schedule(VIEW_RETRY_DELAY, this::send);
+        } else {
+            result.completeExceptionally(
+                    HeldCall.explain(cause, procedure.getClass().getName()));
         }
     }
 

@@ -91,6 +91,11 @@ final class ProcedureReads implements Reads {
     }
 
     @Override
+    public HeldReads held(EntityTypeKey<?> type, WriteSteps steps) {
+        return source.held(type, steps);
+    }
+
+    @Override
     public void onRepeatedRead() {
         if (++repeatedCount > MAX_REPEATED_READS) {
             throw writes.abort(new IllegalStateException("The procedure had no effect, because it has read the same"

@@ -30,6 +30,17 @@ interface Reads {
     /** Returns the owner of a unique key. */
     Optional<String> lookup(Unique<?> unique, Key key);
 
+    /** Returns the reads that can stream {@code type}. Other than those, it ends the attempt. */
+    default HeldReads held(EntityTypeKey<?> type, WriteSteps writes) {
+        throw writes.abort(new IllegalStateException(
+                writes.purpose == WriteSteps.Purpose.READ
+                        ? "The procedure streams " + type.name()
+                                + ", which needs protocol version 8, and a replica whose release has the"
+                                + " procedure's class. Finish the rolling update, run \"uitto upgrade\" if that is due, and repeat it."
+                        : "Only a procedure that is passed to Transactions.read can stream " + type.name()
+                                + ". To change many records, see \"Large cascades\" in docs/guide/transactions.md."));
+    }
+
     /** Called for each read that the attempt has served from its own cache. */
     void onRepeatedRead();
 }

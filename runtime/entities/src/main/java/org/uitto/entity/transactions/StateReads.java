@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityPage;
@@ -54,6 +55,9 @@ final class StateReads implements Reads {
     /** Why the caller has to run the procedure; null if it does not. */
     @Nullable
     String fallbackReason;
+
+    /** Whether the procedure streams, and so has to start again on another thread. */
+    boolean needsHeldState;
 
     StateReads(
             TransactionClient client,
@@ -148,16 +152,22 @@ final class StateReads implements Reads {
 
     @Override
     public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
+        return page(
+                query,
+                limit,
+                writes,
+                count -> ProcedureQuery.run(
+                        source, open(query.view().typeKey()).table, query.view(), query.rangeInTransaction(), count));
+    }
+
+    /** Applies the limits of a page to {@code firstRows}, which returns up to a number of rows. */
+    static <Value> List<ViewRow<Value>> page(
+            ViewQuery<Value> query, OptionalInt limit, WriteSteps writes, IntFunction<List<ViewRow<Value>>> firstRows) {
         if (limit.orElse(1) < 1 || limit.orElse(1) > ViewQuery.MAX_PAGE_ROWS) {
             throw new InvalidArgumentException(
                     "The page size must be from 1 to " + ViewQuery.MAX_PAGE_ROWS + ", but is " + limit.getAsInt());
         }
-        List<ViewRow<Value>> rows = ProcedureQuery.run(
-                source,
-                open(query.view().typeKey()).table,
-                query.view(),
-                query.rangeInTransaction(),
-                limit.orElse(ViewQuery.MAX_PAGE_ROWS + 1));
+        List<ViewRow<Value>> rows = firstRows.apply(limit.orElse(ViewQuery.MAX_PAGE_ROWS + 1));
         if (rows.size() > ViewQuery.MAX_PAGE_ROWS) {
             throw writes.tooMany("rows of the " + query.view());
         }
@@ -192,6 +202,16 @@ final class StateReads implements Reads {
                     new Rejection(ErrorCode.VIEW_BUILDING, owner.delay()))); // The caller retries that.
         }
         return Optional.of(owner.entityId()).filter(id -> !id.isEmpty());
+    }
+
+    @Override
+    public HeldReads held(EntityTypeKey<?> type, WriteSteps steps) {
+        if (steps.purpose != WriteSteps.Purpose.READ) {
+            return Reads.super.held(type, steps);
+        }
+        var unused = partNames.apply(type);
+        needsHeldState = !source.isRehearsal();
+        throw new ProcedureCall.Interruption();
     }
 
     @Override

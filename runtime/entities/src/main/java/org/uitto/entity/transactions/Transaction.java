@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.uitto.entity.EntityRef;
@@ -69,6 +70,25 @@ public interface Transaction extends Writes {
      * @throws IllegalStateException if there are more than {@value ViewQuery#MAX_PAGE_ROWS}
      */
     <T> Map<String, T> all(EntityTypeKey<RecordCommand<T>> type);
+
+    /**
+     * Streams all records of a type by id, in no useful order. Only a procedure that is passed to
+     * {@link Transactions#read} can stream. It then runs on another thread, from one moment of the log, without a limit
+     * on the number of its reads. It cannot use {@link #read} or {@link #find}. Consume the stream before it returns.
+     */
+    default <T> Stream<Map.Entry<String, T>> stream(EntityTypeKey<RecordCommand<T>> type) {
+        throw new UnsupportedOperationException("stream");
+    }
+
+    /** Like {@link #stream(EntityTypeKey)}, for the records of the rows that a query selects, each once and in its order. */
+    default <T> Stream<Map.Entry<String, T>> stream(EntityTypeKey<RecordCommand<T>> type, ViewQuery<?> query) {
+        throw new UnsupportedOperationException("stream");
+    }
+
+    /** Like {@link #stream(EntityTypeKey, ViewQuery)}, but streams the rows, and so works for any entities. */
+    default <Value> Stream<ViewRow<Value>> streamRows(ViewQuery<Value> query) {
+        throw new UnsupportedOperationException("streamRows");
+    }
 
     /** Replaces a record with the result of a function, and returns that; empty if the id has no record. */
     <T> Optional<T> update(EntityTypeKey<RecordCommand<T>> type, String id, UnaryOperator<T> change);

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -64,6 +65,9 @@ final class TransactionClient implements Extension {
 
     /** The group of the only log that the transactions may use; empty for any. */
     final Optional<String> onlyLog;
+
+    /** Leaves most threads of the blocking dispatcher to snapshots and other work. */
+    final Semaphore heldCalls = new Semaphore(HeldCall.MAX_RUNNING);
 
     final EntityTurns turns;
     final Executor callbacks;

@@ -90,8 +90,10 @@ final class WriteSteps implements Writes {
     }
 
     RuntimeException tooMany(String subject) {
-        return abort(new IllegalStateException("A transaction cannot read more than " + ViewQuery.MAX_PAGE_ROWS + " "
-                + subject + " at once. Use list with a limit; see \"Large cascades\" in docs/guide/transactions.md."));
+        return abort(
+                new IllegalStateException(
+                        "A transaction cannot read more than " + ViewQuery.MAX_PAGE_ROWS + " " + subject
+                                + " at once. Use list with a limit, or stream in a procedure that only reads; see \"Large cascades\" in docs/guide/transactions.md."));
     }
 
     void requireOpen() {

@@ -18,6 +18,7 @@ import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,8 @@ import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.KryoSerializable;
@@ -56,6 +59,16 @@ class OneMomentTest {
             "by-branch",
             1,
             (id, account) -> List.of(View.row(Key.of(account.branch(), 1)), View.row(Key.of(account.branch(), 2))));
+
+    /** Its result needs several chunks. */
+    record Balances() implements Procedure<List<Account>> {
+        @Override
+        public List<Account> run(Transaction tx) {
+            return Stream.concat(tx.stream(CHECKING), tx.stream(SAVINGS))
+                    .map(Map.Entry::getValue)
+                    .toList();
+        }
+    }
 
     @TempDir
     private Path folder = Path.of("");
@@ -123,7 +136,7 @@ class OneMomentTest {
                 Run export = nodes.run(commitAndWrite, "export", "Checking", "Savings", "--one-moment");
                 assertEquals(TOTAL, sumOf(export));
                 assertTrue(export.out().startsWith("{\"type\":\"Checking\",\"id\":"));
-                assertExactSql(nodes);
+                assertExactSums(nodes);
 
                 Runnable restartTwo = () -> List.of("b", "c").forEach(node -> {
                     nodes.kill(node);
@@ -138,7 +151,7 @@ class OneMomentTest {
                             interrupted::err);
                 }
                 awaitTransfers();
-                assertExactSql(nodes);
+                assertExactSums(nodes);
             } finally {
                 isDone.set(true);
                 transfers.join();
@@ -146,9 +159,16 @@ class OneMomentTest {
         }
     }
 
-    private static void assertExactSql(Nodes nodes) {
+    private static void assertExactSums(Nodes nodes) {
         String sum = "select sum(cents) as total from (from Checking union all from Savings)";
         assertEquals(new Run(0, "{\"total\":" + TOTAL + "}\n", ""), nodes.run("sql", sum, "--json"));
+        for (String node : List.of("a", "b")) {
+            List<Account> accounts = Transactions.of(nodes.system(node))
+                    .withTimeout(Nodes.TIMEOUT)
+                    .blocking()
+                    .read(new Balances());
+            assertEquals(TOTAL, accounts.stream().mapToLong(Account::cents).sum());
+        }
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityCommand.Count;
@@ -25,6 +26,7 @@ import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.scan.HeldType;
 import org.uitto.entity.internal.scan.HoldRegistry;
 import org.uitto.entity.internal.scan.ScanHandler;
 import org.uitto.entity.internal.scan.ScanMessage;
@@ -89,11 +91,11 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     private final EntityStore store;
     private final UniqueKeys unique;
     private final ViewFunctions views;
-    private final HoldRegistry holds;
 
     // Null in a test kit, which retains no events.
     private final @Nullable RebuildHandler<Command> rebuilds;
     private final @Nullable EntityRecovery<Command> recovery;
+    private final @Nullable HoldRegistry holds;
 
     // Null unless this node leads.
     private @Nullable Mailboxes<EntityCommand<Command>> mailboxes;
@@ -137,7 +139,14 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         if (context.storage() != null) {
             active.observeStateClasses(context.storage().onStateClass());
         }
-        this.holds = new HoldRegistry(key, context.system(), definition.inspector::storedStateClass);
+        this.holds = setup.history() == null
+                ? null
+                : new HoldRegistry(new HeldType(
+                        key,
+                        setup.history().node(),
+                        definition.hostedClasses.get(0),
+                        definition.inspector::storedStateClass,
+                        definition::passiveBehavior));
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(
                 context, key, events, groupCount, guard, store.versions().differences());
@@ -162,7 +171,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public EntityTable emptyState() {
         unique.onStateDiscarded();
-        holds.onStateDiscarded();
+        withHolds(HoldRegistry::onStateDiscarded);
         return store.emptyState(definition.emptyState());
     }
 
@@ -208,7 +217,11 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         List<EntityEvent> own = decision.events();
         return own.isEmpty() || !isErasure(own.get(own.size() - 1))
                 ? decision
-                : decision.withFirstStep(new Step.Callback(holds::onErased, true));
+                : decision.withFirstStep(new Step.Callback(() -> withHolds(HoldRegistry::onErased), true));
+    }
+
+    private void withHolds(Consumer<HoldRegistry> action) {
+        Optional.ofNullable(holds).ifPresent(action);
     }
 
     private static boolean isErasure(Object event) {
@@ -233,7 +246,11 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     entities, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), new DeferredReply(result))));
         } else if (command instanceof ScanMessage.Hold<Command> hold) {
             splits.readableUpTo(entities, hold.endSlice());
-            return Decision.of(entities, List.of(new Step.Reply(context.system().ignoreRef(), holds.hold(entities))));
+            return Decision.of(
+                    entities,
+                    List.of(new Step.Reply(
+                            context.system().ignoreRef(),
+                            Objects.requireNonNull(holds).hold(entities))));
         } else if (command instanceof ScanMessage.Open<Command> open) {
             return onScan(entities, open, (group, hold) -> replyTo(entities, group, hold));
         } else if (command instanceof ScanMessage.OpenInLog<Command> open) {
@@ -462,7 +479,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             for (EntityEvent event : logged) {
                 unique.onApplied(event);
                 if (isErasure(event)) {
-                    holds.onErased();
+                    withHolds(HoldRegistry::onErased);
                 }
                 after = events.apply(after, event);
             }
@@ -476,7 +493,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     public EntityTable restore(Object snapshot) {
         EntityTable entities = (EntityTable) snapshot;
         unique.onStateDiscarded();
-        holds.onStateDiscarded();
+        withHolds(HoldRegistry::onStateDiscarded);
         // The disk store has tried to recover its failed entities.
         return store.withViews(
                 entities.isOnDisk() ? entities : events.failures().restored(entities));
@@ -513,7 +530,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         } else if (notice instanceof ReplicaNotice.Stopped) {
             onStopped(entities);
             unique.onStateDiscarded();
-            holds.onStateDiscarded();
+            withHolds(HoldRegistry::onStateDiscarded);
             active.close();
             store.close();
         } else if (notice instanceof ReplicaNotice.Rejected rejected

@@ -1,50 +1,34 @@
 package org.uitto.entity.internal.scan;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.rebuild.ExportWriter;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.entity.internal.scan.ScanMessage.Chunk;
 import org.uitto.entity.internal.scan.ScanMessage.End;
-import org.uitto.entity.internal.scan.ScanMessage.Format;
-import org.uitto.entity.internal.scan.ScanMessage.Open;
-import org.uitto.entity.internal.scan.ScanMessage.Selection;
-import org.uitto.entity.internal.storage.BatchIterator;
-import org.uitto.entity.internal.storage.EntityRecord;
-import org.uitto.entity.internal.storage.FailedEntityRecord;
-import org.uitto.entity.internal.view.ViewReply;
-import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.internal.machine.RejectionException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
-/** Writes the chunks of one scan from its held states. Blocks, and is used by one thread at a time. */
+/** Divides the pages that are computed from held states into chunks. Used by one thread at a time. */
 final class ChunkWriter {
     /** The room in a reply for an entity id and the other small components of a chunk. */
     private static final int HEADER_BYTES = 4_096;
 
-    private final ActorSystem<?> system;
-    private final KryoCodec codec;
-    private final List<Selection> selections;
-    private final Format format;
+    /** The source of the pages. It may block, and throw a {@link RejectionException}. */
+    interface Pages {
+        /** Returns the next page of a selection, as one chunk of any size. It should have about {@code lengthBytes}. */
+        Chunk next(int selection, int lengthBytes) throws KryoSerializationException;
+    }
+
+    private final Pages pages;
+    private final int selectionCount;
     private final List<HeldEntities> held;
-    private final List<Iterator<Map.Entry<String, EntityRecord>>> entities = new ArrayList<>();
     private final int chunkBytes;
 
     private int selection;
-    private @Nullable RowWriter rows;
     private @Nullable Chunk failure;
 
     /** The page whose bytes from {@link #offset} on have not been sent; null if there is none. */
@@ -52,72 +36,47 @@ final class ChunkWriter {
 
     private int offset;
 
-    /** Throws a {@link RejectionException} if this replica cannot serve a view. Does not block. */
-    ChunkWriter(ActorSystem<?> system, Open<?> request, List<HeldEntities> held) {
-        this.system = system;
-        this.codec = KryoCodec.get(system);
-        this.selections = request.selections();
-        this.format = request.format();
+    ChunkWriter(ActorSystem<?> system, List<HeldEntities> held, int selectionCount, Pages pages) {
+        this.pages = pages;
+        this.selectionCount = selectionCount;
         this.held = held;
         long replyBytes = system.settings().config().getBytes("uitto.replica.max-answer-bytes");
         this.chunkBytes = (int) Math.max(100, replyBytes - HEADER_BYTES);
-        for (int i = 0; i < held.size(); i++) {
-            entities.add(
-                    format == Format.COLUMNS ? Collections.emptyIterator() : select(held.get(i), selections.get(i)));
-        }
     }
 
-    /** An entity with several rows of a view has the place of the first. */
-    private static Iterator<Map.Entry<String, EntityRecord>> select(HeldEntities held, Selection wanted) {
-        if (wanted.view().isEmpty()) {
-            return held.entities(wanted.firstSlice(), wanted.afterId(), wanted.endSlice());
-        }
-        Iterator<ViewReply.Row> rows = held.rows(wanted.view(), ViewRequest.LATEST, wanted.range());
-        Set<String> seen = new HashSet<>();
-        return new BatchIterator<>() {
-            @Override
-            protected @Nullable List<Map.Entry<String, EntityRecord>> nextBatch() {
-                if (!rows.hasNext()) {
-                    return null;
-                }
-                String id = rows.next().entityId();
-                return held.key().sliceOf(id) < wanted.endSlice() && seen.add(id)
-                        ? List.of(Map.entry(id, Objects.requireNonNull(held.find(id), id)))
-                        : List.of();
-            }
-        };
-    }
-
-    /** Returns the next chunk, and after a failure always its refusal. */
+    /** Returns the next chunk, and after a failure always its refusal. Blocks. */
     Chunk next() {
         try {
             return failure != null ? failure : nextOfPage();
+        } catch (RejectionException e) {
+            boolean isTemporary = e.rejection().code() == ErrorCode.VIEW_BUILDING;
+            return fail(
+                    isTemporary ? Status.UNAVAILABLE : Status.REFUSED,
+                    e.rejection().message());
         } catch (Throwable thrown) {
-            close();
-            String reason = thrown instanceof RejectionException rejected
-                    ? rejected.rejection().message()
-                    : ApplicationExceptionPolicy.describe(ApplicationExceptionPolicy.contain(thrown));
-            failure = Chunk.of(Status.REFUSED, reason, selection);
-            return failure;
+            return fail(
+                    Status.REFUSED, ApplicationExceptionPolicy.describe(ApplicationExceptionPolicy.contain(thrown)));
         }
     }
 
-    private Chunk nextOfPage() {
-        if (page == null && selection == selections.size()) {
+    private Chunk fail(Status status, String reason) {
+        close();
+        failure = Chunk.of(status, reason, selection);
+        return failure;
+    }
+
+    private Chunk nextOfPage() throws KryoSerializationException {
+        if (selection == selectionCount) {
             return Chunk.of(Status.FOUND, "", selection);
         }
-        held.subList(selection, held.size()).forEach(HeldEntities::requireHeld);
-        Chunk whole = page == null ? writePage() : page;
+        Chunk whole = page == null ? pages.next(selection, chunkBytes - chunkBytes / 8) : page; // Most then fit.
         int from = offset;
         int until = Math.min(whole.bytes().length, from + chunkBytes);
         // The shapes may be large too, and so get a chunk of their own.
         boolean isLast = whole.shapes().isEmpty() ? until == whole.bytes().length : from == until;
         page = isLast ? null : whole;
         offset = isLast ? 0 : until;
-        if (isLast && whole.end() == End.SELECTION) {
-            held.get(selection++).close();
-            rows = null;
-        }
+        selection += isLast && whole.end() == End.SELECTION ? 1 : 0;
         return new Chunk(
                 Status.FOUND,
                 whole.text(),
@@ -128,46 +87,9 @@ final class ChunkWriter {
                 isLast ? whole.shapes() : List.of());
     }
 
-    private Chunk writePage() {
-        HeldEntities own = held.get(selection);
-        if (rows == null && (format == Format.ROWS || format == Format.COLUMNS)) {
-            rows = new RowWriter(own.stateClass());
-        }
-        ExportWriter lines = new ExportWriter(
-                system, format == Format.EXPORT_WITH_TYPE ? own.key().name() : "");
-        Iterator<Map.Entry<String, EntityRecord>> rest = entities.get(selection);
-        String lastId = "";
-        // Most pages then fit into one chunk.
-        while (lines.text().length() < chunkBytes - chunkBytes / 8 && rest.hasNext()) {
-            Map.Entry<String, EntityRecord> entity = rest.next();
-            lastId = entity.getKey();
-            add(lastId, entity.getValue().orFailed(lastId), lines);
-        }
-        End end = rest.hasNext() ? End.PAGE : End.SELECTION;
-        return new Chunk(
-                Status.FOUND,
-                lastId,
-                selection,
-                lines.text().toString().getBytes(UTF_8),
-                end,
-                lines.omissionCount(),
-                end == End.SELECTION && rows != null ? rows.shapes() : List.of());
-    }
-
-    private void add(String id, EntityRecord record, ExportWriter lines) {
-        int lengthBefore = lines.text().length();
-        try {
-            if (record instanceof FailedEntityRecord failed) {
-                lines.addError(id, failed.failure().text());
-            } else if (rows == null) {
-                lines.addState(id, record.sequenceNr(), record.times(), record.serialized(codec));
-            } else {
-                rows.add(id, codec.wake(record.serialized(codec)), lines.text());
-            }
-        } catch (KryoSerializationException | IllegalArgumentException e) {
-            lines.text().setLength(lengthBefore);
-            lines.addError(id, String.valueOf(e.getMessage()));
-        }
+    /** Keeps the states from being released as idle. Thread-safe. */
+    void onRequest() {
+        held.forEach(entities -> entities.isInUse = true);
     }
 
     /** Releases the states. Thread-safe. */

@@ -4,39 +4,41 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.rebuild.RebuildClient;
-import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
-import org.uitto.entity.internal.scan.ScanMessage.Chunk;
 import org.uitto.entity.internal.scan.ScanMessage.End;
-import org.uitto.entity.internal.scan.ScanMessage.Fetch;
 import org.uitto.entity.internal.scan.ScanMessage.Format;
 import org.uitto.entity.internal.scan.ScanMessage.Open;
 import org.uitto.entity.internal.scan.ScanMessage.Opened;
 import org.uitto.entity.internal.scan.ScanMessage.Selection;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.entity.internal.view.ViewReply;
+import org.uitto.entity.internal.view.ViewRequest;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.MessageListener;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 
@@ -45,12 +47,6 @@ import org.uitto.replicated.ReplicationException;
  * moment, and so is each group of any other type. Needs protocol version 8. Thread-safe.
  */
 public final class EntityScan {
-    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration PENDING_DELAY = Duration.ofMillis(50);
-
-    /** A scan that can continue on another node waits only this long for a silent one. */
-    private static final Duration MAX_SILENCE_IF_RESUMABLE = Duration.ofSeconds(3);
-
     private static final int MAX_RESUMES_WITHOUT_PROGRESS = 5;
 
     /** The place and the time of a held state. {@code group} is a Raft group. */
@@ -91,23 +87,62 @@ public final class EntityScan {
 
     /** Like {@link #all}, for the entities that have a row in a range of a view. Each group is in the view's order. */
     public Source<Page, NotUsed> selected(Format format, String view, ViewRange range) {
-        return Source.lazyCompletionStage(() -> plan(view, range))
+        return Source.lazyCompletionStage(() -> plan(view, ViewRequest.LATEST, range))
                 .mapMaterializedValue(any -> NotUsed.getInstance())
                 .flatMapConcat(logs ->
                         Source.from(logs).flatMapConcat(parts -> scan(parts, format, client.timeout, progressIn(logs))))
                 .map(Positioned::page);
     }
 
+    /**
+     * Reads the records of the first type, or those with a row in a range of a view, in its order. Needs their class.
+     *
+     * @param view empty for all records, which are in the order of their ids
+     */
+    public CompletionStage<Map<String, Object>> records(String view, int version, ViewRange range, Duration timeout) {
+        KryoCodec codec = KryoCodec.get(node.system());
+        Function<byte[], StoredValue> reader = StoredValue.reader(codec);
+        Comparator<Found> order =
+                view.isEmpty() ? Comparator.comparing(Found::id) : Comparator.comparing(Found::position, range.order());
+        CompletionStage<List<Found>> all = Source.lazyCompletionStage(() -> plan(view, version, range))
+                .mapConcat(logs -> logs)
+                .flatMapConcat(parts -> Source.lazyCompletionStageSource(() -> open(parts, Format.RECORDS)
+                        .thenApply(opened -> new ChunkReader(
+                                        node, opened, keys.get(0).name(), ChunkReader.SHORT_SILENCE)
+                                .pages(parts.size()))))
+                .mapConcat(chunk -> decode(
+                        (ScanMessage.StatePage) reader.apply(chunk.bytes()).value(codec), codec))
+                .completionTimeout(timeout)
+                .runWith(Sink.seq(), node.system());
+        return CompletionStageConverter.direct(all).thenApply(found -> {
+            Map<String, Object> records = new LinkedHashMap<>();
+            found.stream().sorted(order).forEach(each -> records.put(each.id(), each.value()));
+            return records;
+        });
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Found(String id, byte[] position, Object value) {}
+
+    private static List<Found> decode(ScanMessage.StatePage page, KryoCodec codec) throws KryoSerializationException {
+        List<Found> found = new ArrayList<>();
+        for (ViewReply.Row row : page.values().rows()) {
+            Object value = row.value().value(codec, (MessageListener<Omission>) codec::logOmission);
+            found.add(new Found(page.ids().get(found.size()), row.position(), value));
+        }
+        return found;
+    }
+
     /** Returns the Raft groups that have the types, each of which has its own moment. */
     public CompletionStage<List<String>> logs() {
-        return plan("", ViewRange.ALL)
+        return plan("", ViewRequest.LATEST, ViewRange.ALL)
                 .thenApply(logs -> logs.stream()
                         .map(parts -> node.raftGroupOf(parts.get(0).selection().group()))
                         .toList());
     }
 
     /** Returns the parts of each Raft group. A count shows which log has a part. */
-    private CompletionStage<List<List<Part>>> plan(String view, ViewRange range) {
+    private CompletionStage<List<List<Part>>> plan(String view, int version, ViewRange range) {
         return StageResults.all(keys.stream()
                         .map(key -> routers.apply(key)
                                 .count(client.timeout)
@@ -122,7 +157,13 @@ public final class EntityScan {
                                     .add(new Part(
                                             keys.get(i),
                                             new Selection(
-                                                    group, slices.firstSlice(), "", slices.endSlice(), view, range)));
+                                                    group,
+                                                    slices.firstSlice(),
+                                                    "",
+                                                    slices.endSlice(),
+                                                    view,
+                                                    version,
+                                                    range)));
                         }
                     }
                     return List.copyOf(byLog.values());
@@ -181,13 +222,19 @@ public final class EntityScan {
                             .findFirst()
                             .orElseThrow();
                     Selection rest = new Selection(
-                            owner.groupOf(key), position.slice, position.afterId, owner.endSlice(), "", ViewRange.ALL);
+                            owner.groupOf(key),
+                            position.slice,
+                            position.afterId,
+                            owner.endSlice(),
+                            "",
+                            ViewRequest.LATEST,
+                            ViewRange.ALL);
                     List<Part> parts = List.of(new Part(key, rest));
                     return open(parts, Format.EXPORT)
                             .thenApply(opened -> pages(
                                             parts,
                                             opened,
-                                            MAX_SILENCE_IF_RESUMABLE,
+                                            ChunkReader.SHORT_SILENCE,
                                             (part, slice) -> (double) slice / EntityTypeKey.SLICES)
                                     .map(position::advance)
                                     .onErrorComplete(failure ->
@@ -223,54 +270,21 @@ public final class EntityScan {
                 node.raftGroupOf(parts.get(0).selection().group()),
                 opened.text(),
                 Instant.ofEpochMilli(opened.timeMillis()));
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        return Source.fromIterator(
-                        () -> LongStream.iterate(0, number -> number + 1).iterator())
-                .mapAsync(Fetch.WINDOW, number -> {
-                    ChunkRequest request = new ChunkRequest(opened, moment, number, maxSilence);
-                    request.send(Duration.ZERO);
-                    return request.result;
-                })
-                .map(
-                        chunk -> { // In order, so that a failure follows all earlier pages.
-                            if (chunk.status() != Status.FOUND) {
-                                throw new IllegalStateException(chunk.text());
-                            }
-                            return chunk;
-                        })
-                .takeWhile(chunk -> chunk.end() != End.SELECTION || chunk.selection() < parts.size() - 1, true)
-                .watchTermination((notUsed, done) -> {
-                    CompletionStageConverter.direct(done)
-                            .whenComplete((any, failure) -> opened.scanner()
-                                    .tell(new Fetch(
-                                            Fetch.CLOSE,
-                                            false,
-                                            opened.secret(),
-                                            node.system().ignoreRef())));
-                    return notUsed;
-                })
-                .mapConcat(chunk -> {
-                    text.writeBytes(chunk.bytes());
-                    if (chunk.end() == End.NOTHING) {
-                        return List.of();
-                    }
+        return new ChunkReader(node, opened, moment.group(), maxSilence)
+                .pages(parts.size())
+                .map(chunk -> {
                     Part part = parts.get(chunk.selection());
+                    Selection selection = part.selection();
                     boolean isLast = chunk.end() == End.SELECTION;
-                    int slice =
-                            isLast ? part.selection().endSlice() : part.key().sliceOf(chunk.text());
+                    int slice = isLast ? selection.endSlice() : part.key().sliceOf(chunk.text());
                     Page page = new Page(
                             part.key().name(),
                             moment,
-                            linesOf(text.toString(UTF_8)),
+                            linesOf(new String(chunk.bytes(), UTF_8)),
                             chunk.omissionCount(),
-                            progress.apply(
-                                    part,
-                                    isLast || part.selection().view().isEmpty()
-                                            ? slice
-                                            : part.selection().firstSlice()),
+                            progress.apply(part, isLast || selection.view().isEmpty() ? slice : selection.firstSlice()),
                             chunk.shapes());
-                    text.reset();
-                    return List.of(new Positioned(page, slice, isLast ? "" : chunk.text()));
+                    return new Positioned(page, slice, isLast ? "" : chunk.text());
                 });
     }
 
@@ -280,45 +294,5 @@ public final class EntityScan {
             lines.add(text.substring(start, end));
         }
         return lines;
-    }
-
-    /** Repeats the request for one chunk, until the node has been silent for too long. */
-    private final class ChunkRequest {
-        final CompletableFuture<Chunk> result = new CompletableFuture<>();
-        private final Opened opened;
-        private final Moment moment;
-        private final long number;
-        private final Duration maxSilence;
-
-        ChunkRequest(Opened opened, Moment moment, long number, Duration maxSilence) {
-            this.opened = opened;
-            this.moment = moment;
-            this.number = number;
-            this.maxSilence = maxSilence;
-        }
-
-        void send(Duration silence) {
-            CompletionStageConverter.direct(AskPattern.<Fetch, Chunk>ask(
-                            opened.scanner(),
-                            replyTo -> new Fetch(number, !silence.isZero(), opened.secret(), replyTo),
-                            FETCH_TIMEOUT.plus(silence), // A slow network needs more than the first timeout.
-                            node.system().scheduler()))
-                    .whenComplete((chunk, failure) -> {
-                        Duration longer = silence.multipliedBy(2).plus(FETCH_TIMEOUT);
-                        if (failure == null && chunk.status() == Status.PENDING) {
-                            node.schedule(PENDING_DELAY, () -> send(Duration.ZERO));
-                        } else if (failure == null) {
-                            result.complete(chunk);
-                        } else if (longer.compareTo(maxSilence) < 0) {
-                            send(longer);
-                        } else {
-                            result.complete(Chunk.of(
-                                    Status.UNAVAILABLE,
-                                    "Node " + moment.node() + " has stopped serving the read of " + moment.group()
-                                            + ": it is unreachable, or the reader has paused for a minute. Repeat it.",
-                                    0));
-                        }
-                    });
-        }
     }
 }

@@ -1,19 +1,31 @@
 package org.uitto.entity.internal.scan;
 
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.EntityRecord;
+import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.entity.internal.storage.HeldRecords;
 import org.uitto.entity.internal.storage.SliceRange;
-import org.uitto.entity.internal.view.MergedPositions;
+import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.index.HeldViews;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
+import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.store.internal.StoreException;
@@ -27,6 +39,7 @@ public final class HeldEntities implements AutoCloseable {
 
     private final HoldRegistry registry;
     private final SliceRange slices;
+    private final KryoCodec codec;
     private volatile @Nullable Contents contents;
     private volatile String endReason = "";
 
@@ -35,25 +48,25 @@ public final class HeldEntities implements AutoCloseable {
 
     HeldEntities(HoldRegistry registry, HeldViews views, HeldRecords records) {
         this.registry = registry;
+        this.codec = KryoCodec.get(registry.type.node().system());
         this.slices = records.table().rangeOrAll();
         this.contents = new Contents(views, records);
     }
 
+    public HeldType type() {
+        return registry.type;
+    }
+
     public EntityTypeKey<?> key() {
-        return registry.key;
+        return type().key();
     }
 
-    /** Returns the declared class of the stored states; {@code Object} if it is unknown. */
-    Class<?> stateClass() {
-        return registry.stateClass.get();
-    }
-
-    SliceRange slices() {
-        return slices;
+    public int count() {
+        return contents().records().table().count();
     }
 
     /** Keeps the state from being released as idle. Throws if it has been released. */
-    public void requireHeld() {
+    private void requireHeld() {
         var unused = contents();
     }
 
@@ -88,56 +101,106 @@ public final class HeldEntities implements AutoCloseable {
         return read(() -> contents().records().find(key().sliceOf(id), id));
     }
 
+    /** Returns a private copy of the record in an entity, whose type {@linkplain HeldType#hasRecords has records}. */
+    public Object record(String id, EntityRecord entity) {
+        try {
+            Object stored = codec.wake(stored(id, entity));
+            return registry.hasSnapshotAdapter
+                    ? HandlerRunner.ofEntity(type().behaviors().apply(id)).fromSnapshot(stored)
+                    : stored;
+        } catch (KryoSerializationException e) {
+            throw unreadable(id, String.valueOf(e.getMessage()));
+        }
+    }
+
+    RestingValue serializedRecord(String id, EntityRecord entity) throws KryoSerializationException {
+        return registry.hasSnapshotAdapter ? codec.rest(record(id, entity)) : stored(id, entity);
+    }
+
+    private RestingValue stored(String id, EntityRecord entity) throws KryoSerializationException {
+        if (entity.orFailed(id) instanceof FailedEntityRecord failed) {
+            throw unreadable(id, failed.failure().text());
+        }
+        return entity.serialized(codec);
+    }
+
+    private RejectionException unreadable(String id, String reason) {
+        return new RejectionException(Rejection.of(
+                "The read has failed, because " + key().name() + " \"" + id + "\" cannot be read: " + reason));
+    }
+
     /**
-     * Returns entities in the order of their slices and ids.
+     * Streams entities in the order of their slices and ids.
      *
      * @param afterId the id in the first slice after which it starts; empty for none
      * @param endSlice exclusive
      */
-    public Iterator<Map.Entry<String, EntityRecord>> entities(int firstSlice, String afterId, int endSlice) {
-        return new Iterator<>() {
+    public Stream<Map.Entry<String, EntityRecord>> entities(int firstSlice, String afterId, int endSlice) {
+        return streamOf(new Iterator<>() {
             private int nextSlice = firstSlice;
             private Iterator<Map.Entry<String, EntityRecord>> inSlice = Collections.emptyIterator();
 
             @Override
             public boolean hasNext() {
-                return read(() -> {
-                    HeldRecords records = contents().records();
-                    for (; !inSlice.hasNext() && nextSlice < endSlice; nextSlice++) {
-                        inSlice = records.entitiesIn(nextSlice, nextSlice == firstSlice ? afterId : "");
-                    }
-                    return inSlice.hasNext();
-                });
+                for (; !inSlice.hasNext() && nextSlice < endSlice; nextSlice++) {
+                    inSlice = contents().records().entitiesIn(nextSlice, nextSlice == firstSlice ? afterId : "");
+                }
+                return inSlice.hasNext();
             }
 
             @Override
             public Map.Entry<String, EntityRecord> next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
                 return inSlice.next();
             }
-        };
+        });
     }
 
-    /** Returns the rows of a view; see {@link HeldViews#rows}. Their positions are not merged. */
-    public Iterator<ViewReply.Row> rows(String name, int version, ViewRange range) {
-        Iterator<ViewReply.Row> rows =
-                contents().views().rows(name, version, range, () -> contents().records());
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return read(rows::hasNext);
-            }
+    /** Streams the rows of a view; see {@link HeldViews#rows}. */
+    public Stream<ViewReply.Row> rows(String name, int version, ViewRange range) {
+        return streamOf(
+                contents().views().rows(name, version, range, () -> contents().records()));
+    }
 
-            @Override
-            public ViewReply.Row next() {
-                ViewReply.Row row = read(rows::next);
-                return range.isMerged()
-                        ? new ViewReply.Row(MergedPositions.unmerged(row.position()), row.value())
-                        : row;
-            }
-        };
+    /** Like {@link #rows}, with only the first row of each entity. It remembers their ids. */
+    public Stream<ViewReply.Row> firstRows(String name, int version, ViewRange range) {
+        Set<String> seen = new HashSet<>();
+        return rows(name, version, range).filter(row -> seen.add(idOf(row, range)));
+    }
+
+    public static String idOf(ViewReply.Row row, ViewRange range) {
+        return ViewKeys.entityIdOf(range.unmerged(row.position()), 0);
+    }
+
+    private <T> Stream<T> streamOf(Iterator<T> elements) {
+        Supplier<Boolean> hasNext = elements::hasNext;
+        return sequential(
+                () -> {
+                    requireHeld();
+                    return read(hasNext);
+                },
+                elements::next);
+    }
+
+    /** Returns a stream that never splits, so that even a parallel one stays on its thread. */
+    public static <T> Stream<T> sequential(BooleanSupplier hasNext, Supplier<T> next) {
+        return StreamSupport.stream(
+                new Spliterators.AbstractSpliterator<T>(Long.MAX_VALUE, Spliterator.ORDERED) {
+                    @Override
+                    public boolean tryAdvance(Consumer<? super T> action) {
+                        boolean exists = hasNext.getAsBoolean();
+                        if (exists) {
+                            action.accept(next.get());
+                        }
+                        return exists;
+                    }
+
+                    @Override
+                    @SuppressWarnings("NullAway") // As the interface specifies.
+                    public Spliterator<T> trySplit() {
+                        return null;
+                    }
+                },
+                false);
     }
 
     /** @param reason continues "because" */

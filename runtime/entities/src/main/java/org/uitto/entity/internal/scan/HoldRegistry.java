@@ -3,7 +3,6 @@ package org.uitto.entity.internal.scan;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.entity.EntityTypeKey;
@@ -26,15 +25,17 @@ public final class HoldRegistry {
     private static final Duration MAX_TIME = Duration.ofHours(1);
     private static final int MAX_COUNT = 256;
 
-    final EntityTypeKey<?> key;
-    final Supplier<Class<?>> stateClass;
+    final HeldType type;
+    final boolean hasSnapshotAdapter;
+    private final EntityTypeKey<?> key;
     private final ActorSystem<?> system;
     private final Set<HeldEntities> held = ConcurrentHashMap.newKeySet();
 
-    public HoldRegistry(EntityTypeKey<?> key, ActorSystem<?> system, Supplier<Class<?>> stateClass) {
-        this.key = key;
-        this.system = system;
-        this.stateClass = stateClass;
+    public HoldRegistry(HeldType type) {
+        this.type = type;
+        this.hasSnapshotAdapter = type.hasRecords() && type.hasSnapshotAdapter();
+        this.key = type.key();
+        this.system = type.node().system();
     }
 
     /** Holds the committed state, on the replica's thread. The time for that does not depend on its size. */

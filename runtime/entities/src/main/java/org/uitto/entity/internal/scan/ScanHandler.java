@@ -2,7 +2,6 @@ package org.uitto.entity.internal.scan;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
@@ -12,7 +11,6 @@ import org.uitto.entity.internal.scan.ScanMessage.Open;
 import org.uitto.entity.internal.scan.ScanMessage.Opened;
 import org.uitto.entity.internal.scan.ScanMessage.Selection;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -37,7 +35,7 @@ public record ScanHandler(StateMachineContext context, EntityNode node) {
             // With this code, the proxy tries the other replicas.
             throw new RejectionException(
                     new Rejection(ErrorCode.VIEW_UNAVAILABLE, "No follower with a complete state has replied."));
-        } else if (!access.accepts(request.token())) {
+        } else if (request.format() != ScanMessage.Format.RECORDS && !access.accepts(request.token())) {
             return new Opened(Status.LOGIN_REQUIRED, system.address().toString(), system.ignoreRef(), "", 0);
         }
         List<HeldEntities> held = new ArrayList<>();
@@ -45,15 +43,12 @@ public record ScanHandler(StateMachineContext context, EntityNode node) {
             for (Selection each : request.selections()) {
                 held.add((HeldEntities) parts.apply(each.group(), new Hold<>(each.endSlice())));
             }
-            String secret = access.isRequired() ? UUID.randomUUID().toString() : "";
-            return new Opened(
-                    Status.FOUND,
-                    node.name(),
-                    node.spawn(
-                            Scanner.create(new ChunkWriter(system, request, held), secret),
-                            "uitto-scan-" + Long.toHexString(Platform.of(system).randomLong())),
-                    secret,
-                    context.clock().getAsLong());
+            if (request.format() == ScanMessage.Format.RECORDS
+                    && !held.stream().allMatch(each -> each.type().hasRecords())) {
+                throw new RejectionException(Rejection.of(request + " names a type that is not one of records."));
+            }
+            ChunkWriter writer = new ChunkWriter(system, held, held.size(), new PageWriter(system, request, held));
+            return Scanner.start(node, writer, context.clock().getAsLong());
         } catch (RuntimeException e) {
             held.forEach(HeldEntities::close);
             throw e;

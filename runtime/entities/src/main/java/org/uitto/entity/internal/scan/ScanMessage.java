@@ -7,10 +7,11 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Response;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.machine.MultiPartRead;
 
-/** The messages of a scan, which streams a held state as lines of text. All need protocol version 8. */
+/** The messages of a scan, which streams what is read from a held state. All need protocol version 8. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public interface ScanMessage {
     /** The form of the lines. */
@@ -21,6 +22,8 @@ public interface ScanMessage {
         EXPORT_WITH_TYPE,
         /** Those of a {@link RowWriter}. */
         ROWS,
+        /** No text, but a serialized {@link StatePage} for each page. Only for records, and needs no login. */
+        RECORDS,
         /** None; only the {@link Chunk#shapes}. */
         COLUMNS
     }
@@ -32,7 +35,11 @@ public interface ScanMessage {
      * @param endSlice exclusive
      * @param view the view whose {@code range} selects and orders the entities; empty for all
      */
-    record Selection(String group, int firstSlice, String afterId, int endSlice, String view, ViewRange range) {}
+    record Selection(
+            String group, int firstSlice, String afterId, int endSlice, String view, int version, ViewRange range) {}
+
+    /** Some records. Each is the value of a row, whose position is that of its first row in the view, or empty. */
+    record StatePage(List<String> ids, ViewReply values) {}
 
     /**
      * Holds the states of some groups, which are one group or parts of one log. Only as a read of the first.
@@ -81,9 +88,8 @@ public interface ScanMessage {
      * Requests a chunk. It may be repeated until {@link #WINDOW} later ones have been requested.
      *
      * @param number 0-based, or {@link #CLOSE}
-     * @param isRepeat whether the last request has timed out. A chunk that is not ready is then pending at once
      */
-    record Fetch(long number, boolean isRepeat, String secret, ActorRef<Chunk> replyTo) implements KryoSerializable {
+    record Fetch(long number, String secret, ActorRef<Chunk> replyTo) implements KryoSerializable {
         static final int WINDOW = 4;
         static final long CLOSE = -1;
 
@@ -94,7 +100,7 @@ public interface ScanMessage {
     }
 
     /**
-     * A part of a page of lines in UTF-8. The other components describe the whole page.
+     * A part of a page, such as one of lines in UTF-8. The other components describe the whole page.
      *
      * @param text the id of the page's last entity, or the reason for a refusal
      * @param selection the index of the page's {@link Selection}; their number after the last page
@@ -106,6 +112,10 @@ public interface ScanMessage {
             implements Response {
         static Chunk of(Status status, String text, int selection) {
             return new Chunk(status, text, selection, new byte[0], End.NOTHING, 0, List.of());
+        }
+
+        Chunk withBytes(byte[] others) {
+            return new Chunk(status, text, selection, others, end, omissionCount, shapes);
         }
     }
 

@@ -1,73 +1,109 @@
 package org.uitto.entity.internal.scan;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.scan.ScanMessage.Chunk;
+import org.uitto.entity.internal.scan.ScanMessage.End;
 import org.uitto.entity.internal.scan.ScanMessage.Fetch;
+import org.uitto.entity.internal.scan.ScanMessage.Opened;
+import org.uitto.platform.Platform;
+import org.uitto.tls.internal.operator.OperatorAccess;
 
 /**
  * The actor that serves the chunks of one scan. Its reader contacts it directly, because a proxy would repeat a slow
- * request at another replica. It stops when the reader closes it, or has been silent for a minute.
+ * request at another replica. It does no work before the first request, and stops when the reader closes it, or has
+ * been silent for a minute.
  */
-final class Scanner {
+public final class Scanner {
     private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
+    /** A chunk that takes longer is reported as pending, which shows that this node is alive. */
+    private static final Duration MAX_REPLY_DELAY = Duration.ofMillis(500);
+
+    private final ActorSystem<?> system;
     private final ChunkWriter writer;
-    private final Executor executor;
 
     /** The chunks that the reader may still request. Each is written after the one before. */
     private final NavigableMap<Long, CompletableFuture<Chunk>> chunks = new TreeMap<>();
 
-    private Scanner(ChunkWriter writer, Executor executor) {
+    private Scanner(ActorSystem<?> system, ChunkWriter writer) {
+        this.system = system;
         this.writer = writer;
-        this.executor = executor;
-        chunks.put(0L, CompletableFuture.supplyAsync(writer::next, executor));
+        chunks.put(-1L, CompletableFuture.completedFuture(Chunk.of(Status.PENDING, "", 0)));
     }
 
-    static Behavior<Fetch> create(ChunkWriter writer, String secret) {
-        return Behaviors.setup(context -> {
-            Scanner scanner =
-                    new Scanner(writer, context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
-            context.setReceiveTimeout(
-                    MAX_SILENCE,
-                    new Fetch(Fetch.CLOSE, false, secret, context.getSystem().ignoreRef()));
+    /**
+     * Starts a scan whose only page is the result of a computation on held states, which it releases.
+     *
+     * @param computation runs on another thread, and may throw a {@link RejectionException}
+     */
+    public static Opened ofResult(List<HeldEntities> held, Supplier<byte[]> computation) {
+        EntityNode node = held.get(0).type().node();
+        ChunkWriter.Pages result = (selection, lengthBytes) -> {
+            Chunk page = new Chunk(Status.FOUND, "", 0, computation.get(), End.SELECTION, 0, List.of());
+            held.forEach(HeldEntities::close);
+            return page;
+        };
+        return start(node, new ChunkWriter(node.system(), held, 1, result), 0);
+    }
+
+    static Opened start(EntityNode node, ChunkWriter writer, long timeMillis) {
+        ActorSystem<?> system = node.system();
+        String secret =
+                OperatorAccess.get(system).isRequired() ? UUID.randomUUID().toString() : "";
+        Behavior<Fetch> behavior = Behaviors.setup(context -> {
+            context.setReceiveTimeout(MAX_SILENCE, new Fetch(Fetch.CLOSE, secret, system.ignoreRef()));
             return Behaviors.receive(Fetch.class)
                     .onMessage(Fetch.class, fetch -> !fetch.secret().equals(secret), fetch -> Behaviors.unhandled())
                     .onMessage(Fetch.class, fetch -> fetch.number() == Fetch.CLOSE, fetch -> Behaviors.stopped())
-                    .onMessage(Fetch.class, scanner::onFetch)
+                    .onMessage(Fetch.class, new Scanner(system, writer)::onFetch)
                     .onSignal(PostStop.class, stopped -> {
                         writer.close();
                         return Behaviors.same();
                     })
                     .build();
         });
+        String name = "uitto-scan-" + Long.toHexString(Platform.of(system).randomLong());
+        return new Opened(Status.FOUND, node.name(), node.spawn(behavior, name), secret, timeMillis);
     }
 
     private Behavior<Fetch> onFetch(Fetch fetch) {
         if (fetch.number() < chunks.firstKey() || fetch.number() > chunks.lastKey() + Fetch.WINDOW) {
             return Behaviors.same(); // A delayed copy of a request that has its reply.
         }
-
+        writer.onRequest();
+        Executor executor = system.dispatchers().lookup(DispatcherSelector.blocking());
         while (chunks.lastKey() < fetch.number()) {
             chunks.put(
                     chunks.lastKey() + 1,
                     chunks.lastEntry().getValue().thenApplyAsync(before -> writer.next(), executor));
         }
-        CompletableFuture<Chunk> chunk = Objects.requireNonNull(chunks.get(fetch.number()));
-        if (fetch.isRepeat() && !chunk.isDone()) { // Shows that this node is alive, however large a state is.
-            fetch.replyTo().tell(Chunk.of(Status.PENDING, "", 0));
-        } else {
-            var unused = chunk.thenAccept(fetch.replyTo()::tell);
-        }
+        CompletableFuture<Chunk> reply =
+                Objects.requireNonNull(chunks.get(fetch.number())).copy();
+        Cancellable timer = system.scheduler()
+                .scheduleOnce(
+                        MAX_REPLY_DELAY,
+                        () -> reply.complete(Chunk.of(Status.PENDING, "", 0)),
+                        system.executionContext());
+        var unused = reply.thenAccept(chunk -> {
+            timer.cancel();
+            fetch.replyTo().tell(chunk);
+        });
         chunks.headMap(chunks.lastKey() - Fetch.WINDOW, true).clear();
         return Behaviors.same();
     }

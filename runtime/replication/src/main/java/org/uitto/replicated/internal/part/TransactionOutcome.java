@@ -28,7 +28,9 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
         /** A procedure uses the entity type in the text, whose part its call does not name. */
         NEEDS_TYPE,
         /** The caller has to run a procedure itself, for the reason in the text. */
-        FALLBACK
+        FALLBACK,
+        /** A procedure runs on a held state. Its only value names the scan from which the caller gets the outcome. */
+        RUNNING
     }
 
     /** Stands for the reply of a step that has none. */

@@ -1,0 +1,119 @@
+package org.uitto.entity.transactions;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.scan.ChunkReader;
+import org.uitto.entity.internal.scan.HeldEntities;
+import org.uitto.entity.internal.scan.ScanMessage;
+import org.uitto.entity.internal.scan.Scanner;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.idempotency.ResultCodec;
+import org.uitto.replicated.internal.machine.RejectionException;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.TransactionOutcome;
+import org.uitto.replicated.internal.part.TransactionOutcome.Kind;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
+
+/**
+ * The run of a procedure that streams, on held states and on another thread than the replica's. The replica replies at
+ * once, and the caller gets the outcome from a {@link Scanner}.
+ */
+final class HeldCall {
+    /** The most that run at once in one process. */
+    static final int MAX_RUNNING = 4;
+
+    private HeldCall() {}
+
+    /** Holds the states of all parts that the call names. Called on the replica's thread. */
+    static TransactionOutcome start(TransactionClient client, CallRequest call, ProcedureCall.Source source) {
+        Map<String, HeldEntities> held = new LinkedHashMap<>();
+        try {
+            for (String part : new LinkedHashSet<>(call.parts())) {
+                held.put(part, (HeldEntities)
+                        source.read(new InPart(part, new ScanMessage.Hold<>(EntityTypeKey.SLICES))));
+            }
+            return TransactionOutcome.of(
+                    Kind.RUNNING,
+                    "",
+                    List.of(Scanner.ofResult(List.copyOf(held.values()), () -> run(client, call, held))));
+        } catch (RuntimeException | ProcedureCall.Interruption e) {
+            held.values().forEach(HeldEntities::close);
+            throw e;
+        }
+    }
+
+    private static byte[] run(TransactionClient client, CallRequest call, Map<String, HeldEntities> held) {
+        if (!client.heldCalls.tryAcquire()) {
+            throw new RejectionException(new Rejection(
+                    ErrorCode.VIEW_BUILDING, // The caller retries that.
+                    "The node already runs " + MAX_RUNNING + " procedures that stream. Retry later."));
+        }
+        try {
+            ResultCodec results = new ResultCodec(client.node.system()); // A large result would block a shared one.
+            return results.write(outcomeOf(client, call, held, results));
+        } finally {
+            client.heldCalls.release();
+        }
+    }
+
+    private static TransactionOutcome outcomeOf(
+            TransactionClient client, CallRequest call, Map<String, HeldEntities> held, ResultCodec results) {
+        WriteSteps writes = new WriteSteps(client, WriteSteps.Purpose.READ);
+        HeldReads reads = new HeldReads(client, writes, type -> held.get(call.partOf(type.name())));
+        TransactionOutcome outcome;
+        try {
+            Procedure<?> procedure = client.procedures.read(call.procedure());
+            Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
+            outcome = TransactionOutcome.result(
+                    TransactionKey.encode(writes.collect(() -> procedure.run(attempt)), results), List.of());
+        } catch (ProcedureCall.Interruption e) {
+            outcome = TransactionOutcome.done(List.of()); // Replaced below.
+        } catch (Throwable thrown) {
+            outcome = CallExpansion.thrown(ApplicationExceptionPolicy.contain(thrown));
+        }
+        // The procedure may have caught the interruption.
+        if (reads.rejection != null) {
+            throw reads.rejection;
+        }
+        return reads.missingType == null
+                ? outcome
+                : TransactionOutcome.of(Kind.NEEDS_TYPE, reads.missingType, List.of());
+    }
+
+    /** Waits in the caller for the outcome of a procedure that is running. The timeout also ends the procedure. */
+    static CompletionStage<TransactionOutcome> outcomeOf(
+            TransactionClient client, TransactionOutcome running, String name, Duration timeout) {
+        ScanMessage.Opened opened = (ScanMessage.Opened) running.values().get(0);
+        return CompletionStageConverter.direct(new ChunkReader(client.node, opened, name, ChunkReader.SHORT_SILENCE)
+                        .pages(1)
+                        .completionTimeout(timeout)
+                        .runWith(Sink.last(), client.node.system()))
+                .thenApplyAsync(page -> (TransactionOutcome) client.results.read(page.bytes()), client.callbacks);
+    }
+
+    /** Returns the failure that the caller gets. */
+    static Throwable explain(Throwable cause, String name) {
+        if (cause instanceof ChunkReader.Failure scan) {
+            String message = String.valueOf(scan.getMessage());
+            return scan.isTemporary
+                    ? new ReplicationException.NotLeader(message)
+                    : new ReplicationException.Rejected(message);
+        }
+        return cause instanceof TimeoutException
+                ? new ReplicationException.NotLeader("The procedure " + name
+                        + " had no effect, and was still running after its timeout. Raise that with withTimeout.")
+                : cause;
+    }
+}

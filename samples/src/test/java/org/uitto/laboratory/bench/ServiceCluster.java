@@ -68,14 +68,7 @@ final class ServiceCluster implements Closeable {
                 "%s serves after %.1f s, and %.1f s of CPU time for each node. Processes: %s, logs: %s%n",
                 name,
                 startSeconds,
-                nodes.stream()
-                                .mapToLong(node -> node.info()
-                                        .totalCpuDuration()
-                                        .orElseThrow()
-                                        .toMillis())
-                                .sum()
-                        / 1e3
-                        / NODES,
+                cpuSeconds() / NODES,
                 nodes.stream().map(Process::pid).toList(),
                 folder);
     }
@@ -86,6 +79,15 @@ final class ServiceCluster implements Closeable {
 
     double startSeconds() {
         return startSeconds;
+    }
+
+    /** Returns the CPU time that all nodes have used so far. */
+    double cpuSeconds() {
+        return nodes.stream()
+                        .mapToLong(node ->
+                                node.info().totalCpuDuration().orElseThrow().toMillis())
+                        .sum()
+                / 1e3;
     }
 
     Turn run(Load load, int seconds) throws IOException {
@@ -106,17 +108,27 @@ final class ServiceCluster implements Closeable {
     /** Sends each node its request, and returns the words of their replies. */
     List<String[]> ask(IntFunction<String> requests) throws IOException {
         for (int node = 0; node < NODES; node++) {
-            nodes.get(node)
-                    .outputWriter(UTF_8)
-                    .append(requests.apply(node) + "\n")
-                    .flush();
+            send(node, requests.apply(node));
         }
         List<String[]> replies = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
-            replies.add(
-                    replyOf(node).substring(PerformanceProcess.REPLY.length()).split(" ", -1));
+            replies.add(wordsOfReply(node));
         }
         return replies;
+    }
+
+    /** Like {@link #ask}, for the first node alone. */
+    String[] askFirst(String request) throws IOException {
+        send(0, request);
+        return wordsOfReply(0);
+    }
+
+    private void send(int node, String request) throws IOException {
+        nodes.get(node).outputWriter(UTF_8).append(request + "\n").flush();
+    }
+
+    private String[] wordsOfReply(int node) throws IOException {
+        return replyOf(node).substring(PerformanceProcess.REPLY.length()).split(" ", -1);
     }
 
     private String replyOf(int node) throws IOException {

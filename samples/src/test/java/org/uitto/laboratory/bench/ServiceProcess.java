@@ -82,6 +82,23 @@ final class ServiceProcess {
                         system.executionContext());
     }
 
+    /** Runs a load whose request ends with the calls in flight and the seconds, and returns the reply to it. */
+    static <Reply> String measure(ActorSystem<?> system, String[] request, Supplier<CompletionStage<Reply>> call)
+            throws Exception {
+        Latencies<Reply> replies = new Latencies<>();
+        Latencies.Phase phase = replies.measure(
+                system,
+                call,
+                Integer.parseInt(request[request.length - 2]),
+                Latencies.lasting(Duration.ofSeconds(Integer.parseInt(request[request.length - 1]))));
+        try {
+            replies.requireNoFailure();
+        } catch (IllegalStateException failures) {
+            System.err.println(String.join(" ", request) + ": " + failures.getMessage());
+        }
+        return describe(phase, replies.failed());
+    }
+
     /** Returns the reply to a load, as {@link ServiceCluster#run} reads it. */
     static String describe(Latencies.Phase phase, long failedCount) {
         Histogram nanos = phase.latencyNanos();

@@ -73,7 +73,7 @@ final class TransactionBenchmark implements Callable<Integer> {
     @Option(names = "--in-flight", split = ",", defaultValue = "255,48,3", description = "Calls in flight, at least 3.")
     List<Integer> inFlightCounts = new ArrayList<>();
 
-    @Option(names = "--forms", split = ",", defaultValue = "submit,run", description = "Uitto's forms.")
+    @Option(names = "--forms", split = ",", defaultValue = "call,submit,run", description = "Uitto's forms.")
     List<Form> forms = new ArrayList<>();
 
     private final ListMultimap<Load, Turn> turns = LinkedListMultimap.create();
@@ -83,9 +83,13 @@ final class TransactionBenchmark implements Callable<Integer> {
 
     /** Prints the warm-up, tables of medians, and the sums. Exits with 1 if these are wrong. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new TransactionBenchmark())
+        System.exit(execute(arguments));
+    }
+
+    static int execute(String... arguments) {
+        return new CommandLine(new TransactionBenchmark())
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+                .execute(arguments);
     }
 
     @Override

@@ -2,7 +2,6 @@ package org.uitto.laboratory.bench;
 
 import static org.uitto.laboratory.bench.ServiceProcess.TIMEOUT;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -14,24 +13,29 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.transactions.Pending;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.entity.transactions.Writes;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.laboratory.internal.run.Latencies;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** A node of the {@link TransactionBenchmark}. Each row of pgbench's four tables is an entity. As in those tables, no events are kept. */
+/** A node of the {@link TransactionBenchmark}. Each row of pgbench's four tables is an entity, or a record. As in those tables, no events are kept. */
 final class TransactionNode implements ServiceProcess.Application {
     static final String SUMS = "sums";
 
@@ -44,9 +48,15 @@ final class TransactionNode implements ServiceProcess.Application {
     private static final EntityTypeKey<Command> TELLER = EntityTypeKey.create(Command.class, "Teller");
     private static final EntityTypeKey<Command> BRANCH = EntityTypeKey.create(Command.class, "Branch");
     private static final EntityTypeKey<Booking> HISTORY = EntityTypeKey.create(Booking.class, "History");
+    private static final EntityTypeKey<RecordCommand<Row>> ACCOUNT_RECORD = RecordBehavior.typeKey("AccountRecord");
+    private static final EntityTypeKey<RecordCommand<Row>> TELLER_RECORD = RecordBehavior.typeKey("TellerRecord");
+    private static final EntityTypeKey<RecordCommand<Row>> BRANCH_RECORD = RecordBehavior.typeKey("BranchRecord");
+    private static final EntityTypeKey<RecordCommand<Booking>> HISTORY_RECORD = RecordBehavior.typeKey("HistoryRecord");
 
     /** A way to write the transaction. */
     enum Form {
+        /** A procedure that reads three records, and writes four. */
+        CALL,
         /** Four commands in one round trip. */
         SUBMIT,
         /** Reads the account, the teller and the branch first, so that any change of these is a conflict. */
@@ -63,6 +73,38 @@ final class TransactionNode implements ServiceProcess.Application {
 
     /** A row of the history, which is its own command, event and state. */
     record Booking(int account, int teller, int branch, int delta, long epochMillis) implements KryoSerializable {}
+
+    /** An account, a teller or a branch. One without a record has a balance of 0. */
+    record Row(long balance) implements KryoSerializable {}
+
+    record Book(String historyId, Booking booking) implements Procedure<Long> {
+        @Override
+        public Long run(Transaction tx) {
+            addTo(tx, TELLER_RECORD, booking.teller());
+            addTo(tx, BRANCH_RECORD, booking.branch());
+            tx.create(HISTORY_RECORD, historyId, booking);
+            return addTo(tx, ACCOUNT_RECORD, booking.account());
+        }
+
+        private long addTo(Transaction tx, EntityTypeKey<RecordCommand<Row>> table, int number) {
+            String id = Integer.toString(number);
+            long balance = tx.get(table, id).map(Row::balance).orElse(0L) + booking.delta();
+            tx.put(table, id, new Row(balance));
+            return balance;
+        }
+    }
+
+    /** Adds up the records of a table whose ids are in a range. */
+    record SumRows(String table, int from, int until) implements Procedure<Long> {
+        @Override
+        public Long run(Transaction tx) {
+            EntityTypeKey<RecordCommand<Row>> key = RecordBehavior.typeKey(table);
+            return IntStream.range(from, until)
+                    .mapToLong(id ->
+                            tx.get(key, Integer.toString(id)).map(Row::balance).orElse(0L))
+                    .sum();
+        }
+    }
 
     @KeepEvents(false)
     static final class Balance extends ReplicatedBehavior<Command, Added, Long> {
@@ -120,6 +162,9 @@ final class TransactionNode implements ServiceProcess.Application {
         sharding = ClusterSharding.get(system);
         List.of(ACCOUNT, TELLER, BRANCH).forEach(type -> sharding.init(Entity.of(type, context -> new Balance())));
         sharding.init(Entity.of(HISTORY, context -> new History()));
+        List.of(ACCOUNT_RECORD, TELLER_RECORD, BRANCH_RECORD)
+                .forEach(type -> sharding.init(Entity.of(type, context -> new RecordBehavior<Row>(context) {})));
+        sharding.init(Entity.of(HISTORY_RECORD, context -> new RecordBehavior<Booking>(context) {}));
         transactions = Transactions.of(system);
     }
 
@@ -130,7 +175,7 @@ final class TransactionNode implements ServiceProcess.Application {
 
     @Override
     public List<Supplier<CompletionStage<?>>> firstRequests() {
-        return List.of(ACCOUNT, TELLER, BRANCH, HISTORY).stream()
+        return Stream.of(ACCOUNT, TELLER, BRANCH, HISTORY, ACCOUNT_RECORD, TELLER_RECORD, BRANCH_RECORD, HISTORY_RECORD)
                 .<Supplier<CompletionStage<?>>>map(type -> () -> sharding.count(type, TIMEOUT))
                 .toList();
     }
@@ -143,18 +188,7 @@ final class TransactionNode implements ServiceProcess.Application {
             return sums(branchCount, Integer.parseInt(request[2]));
         }
         Form form = Form.valueOf(request[0]);
-        Latencies<Long> replies = new Latencies<>();
-        Latencies.Phase phase = replies.measure(
-                system,
-                () -> book(form, branchCount),
-                Integer.parseInt(request[2]),
-                Latencies.lasting(Duration.ofSeconds(Integer.parseInt(request[3]))));
-        try {
-            replies.requireNoFailure();
-        } catch (IllegalStateException failures) {
-            System.err.println(String.join(" ", request) + ": " + failures.getMessage());
-        }
-        return ServiceProcess.describe(phase, replies.failed());
+        return ServiceProcess.measure(system, request, () -> book(form, branchCount));
     }
 
     /** Chooses the rows and the amount as pgbench does, and returns the account's new balance. */
@@ -167,8 +201,11 @@ final class TransactionNode implements ServiceProcess.Application {
                 random.nextInt(-MAX_DELTA, MAX_DELTA + 1),
                 System.currentTimeMillis());
         String id = name + "-" + startedCount.incrementAndGet();
-        CompletionStage<Long> committed =
-                form == Form.SUBMIT ? transactions.submit(tx -> write(tx, id, booking)) : readAndWrite(id, booking);
+        CompletionStage<Long> committed = switch (form) {
+            case CALL -> transactions.call(new Book(id, booking));
+            case SUBMIT -> transactions.submit(tx -> write(tx, id, booking));
+            case RUN -> readAndWrite(id, booking);
+        };
         return committed.thenApply(balance -> {
             acknowledgedCount.increment();
             acknowledgedSum.add(booking.delta());
@@ -204,13 +241,26 @@ final class TransactionNode implements ServiceProcess.Application {
 
     /** Returns this node's share of each component of {@link TransactionBenchmark.Sums}. */
     private String sums(int branchCount, int node) {
-        return sum(ACCOUNT, branchCount * ACCOUNTS_PER_BRANCH, node) + " "
-                + sum(TELLER, branchCount * TELLERS_PER_BRANCH, node) + " " + sum(BRANCH, branchCount, node) + " "
-                + acknowledgedSum + " "
-                + (node == 0
-                        ? sharding.count(HISTORY, TIMEOUT).toCompletableFuture().join()
-                        : 0) + " "
-                + acknowledgedCount;
+        return sum(ACCOUNT, ACCOUNT_RECORD, branchCount * ACCOUNTS_PER_BRANCH, node) + " "
+                + sum(TELLER, TELLER_RECORD, branchCount * TELLERS_PER_BRANCH, node) + " "
+                + sum(BRANCH, BRANCH_RECORD, branchCount, node) + " " + acknowledgedSum + " "
+                + (node == 0 ? count(HISTORY) + count(HISTORY_RECORD) : 0) + " " + acknowledgedCount;
+    }
+
+    private long count(EntityTypeKey<?> type) {
+        return sharding.count(type, TIMEOUT).toCompletableFuture().join();
+    }
+
+    private long sum(EntityTypeKey<Command> entities, EntityTypeKey<?> records, int rowCount, int node) {
+        long sum = count(entities) == 0 ? 0 : sum(entities, rowCount, node);
+        for (int from = 0; node == 0 && from < rowCount; from += MAX_PARALLEL_READS) {
+            SumRows some = new SumRows(records.name(), from, from + MAX_PARALLEL_READS);
+            sum += transactions
+                    .read(Consistency.linearizable(), some)
+                    .toCompletableFuture()
+                    .join();
+        }
+        return sum;
     }
 
     private long sum(EntityTypeKey<Command> table, int rowCount, int node) {

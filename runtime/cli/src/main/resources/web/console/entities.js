@@ -47,9 +47,9 @@ export function idsPage() {
   return [
     heading(type, link('/types', 'Entities')),
     card(null, goToId(type),
+      later(get('status'), ({cluster}) => cluster.unique.filter(([owner]) => owner === type).map(([, name]) => goToKey(name, name === unique ? key : []))),
       later(get('status'), ({cluster}) => element('p.searches', muted('Search or sort with '),
         viewsOf(type, cluster).map(view => [muted('the view '), view, muted(', or ')]), sqlLink(type, 'SQL'), muted('.'))),
-      later(get('status'), ({cluster}) => cluster.unique.filter(([owner]) => owner === type).map(([, name]) => goToKey(name, name === unique ? key : []))),
       later(page, ({ids, previews, next, hint}) => [
         ids.length === 0 ? empty(unique ? `No entity has this key. ${hint}` : 'No entities.') : [
           entityTable(type, [], ids.map(each => [each]), previews, 4),

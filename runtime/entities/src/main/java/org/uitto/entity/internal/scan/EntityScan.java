@@ -2,7 +2,6 @@ package org.uitto.entity.internal.scan;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +18,6 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
-import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.rebuild.RebuildClient;
@@ -40,13 +38,15 @@ import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.MessageListener;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.ReplicationException;
 
 /**
  * Streams the entities of some types from held states, without their classes. The types of one log are from one
  * moment, and so is each group of any other type. Needs protocol version 8. Thread-safe.
  */
 public final class EntityScan {
+    /** The proxy's search for a follower can take its whole timeout if several known nodes are down. */
+    private static final Duration FOLLOWER_TIMEOUT = Duration.ofSeconds(2);
+
     private static final int MAX_RESUMES_WITHOUT_PROGRESS = 5;
 
     /** The place and the time of a held state. {@code group} is a Raft group. */
@@ -250,18 +250,16 @@ public final class EntityScan {
 
     /** Holds the states on a follower, or else on the leader, where a lease read goes. */
     private CompletionStage<Opened> open(List<Part> parts, Format format) {
+        return open(parts, format, true).exceptionallyCompose(failure -> open(parts, format, false));
+    }
+
+    private CompletionStage<Opened> open(List<Part> parts, Format format, boolean needsFollower) {
         List<Selection> selections = parts.stream().map(Part::selection).toList();
-        Function<Boolean, CompletionStage<Opened>> request =
-                needsFollower -> client.asOperator(token -> node.<Opened>query(
-                        selections.get(0).group(),
-                        needsFollower ? Consistency.linearizable() : Consistency.lease(),
-                        replyTo -> new Open<>(selections, format, needsFollower, token, replyTo),
-                        client.timeout));
-        return request.apply(true)
-                .exceptionallyCompose(failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected
-                                && !EntityTypeRouter.isMoved(failure)
-                        ? request.apply(false)
-                        : failedFuture(failure));
+        return client.asOperator(token -> node.<Opened>query(
+                selections.get(0).group(),
+                needsFollower ? Consistency.linearizable() : Consistency.lease(),
+                replyTo -> new Open<>(selections, format, needsFollower, token, replyTo),
+                needsFollower ? FOLLOWER_TIMEOUT : client.timeout));
     }
 
     private Source<Positioned, NotUsed> pages(

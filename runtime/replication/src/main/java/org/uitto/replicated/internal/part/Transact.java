@@ -89,6 +89,7 @@ public final class Transact implements Compound {
     private final List<InPart> steps;
     private final long mark;
     private volatile @Nullable List<String> participants;
+    private volatile @Nullable String firstEntity;
 
     public Transact(Header header, List<InPart> steps) {
         this(header, steps, NO_MARK);
@@ -142,11 +143,15 @@ public final class Transact implements Compound {
         if (step.value() instanceof Envelope) {
             return step.key();
         }
-        String first = steps.stream()
-                .filter(each -> each.value() instanceof Envelope)
-                .findFirst()
-                .map(InPart::key)
-                .orElse("");
+        String first = firstEntity;
+        if (first == null) {
+            first = steps.stream()
+                    .filter(each -> each.value() instanceof Envelope)
+                    .findFirst()
+                    .map(InPart::key)
+                    .orElse("");
+            firstEntity = first;
+        }
         return InPart.keyOf(step.part(), "query of " + first);
     }
 

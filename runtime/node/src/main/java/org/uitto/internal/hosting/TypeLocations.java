@@ -6,12 +6,18 @@ import org.uitto.internal.census.NodeCensus;
 import org.uitto.log.GroupId;
 import org.uitto.node.Contact;
 
-/** Tells hosting where the entity types live, so that no group starts empty while a shared log has its type. Thread-safe. */
+/**
+ * Tells hosting where the entity types live, so that no group starts empty while a shared log has its type.
+ * Thread-safe.
+ */
 public interface TypeLocations {
     /** Called when a node addresses this one as a member of a group that it may not run. */
     void onCall(Contact from);
 
-    /** Called for each change of an alias and each new type. A part starts at once, so that no request finds it suspended in between. */
+    /**
+     * Called for each change of an alias and each new type. A part starts at once, so that no request finds it
+     * suspended in between.
+     */
     void onChange(GroupId part);
 
     /** Returns for how long the search for a type has delayed the start of a log; 0 for any other group. */
@@ -20,13 +26,22 @@ public interface TypeLocations {
     /** Returns whether a group must not bootstrap, because a shared log may have its type. */
     boolean holdsBootstrap(GroupId group);
 
-    /** Returns whether {@code node} runs or stores a shared log that may have the type of {@code group}, and starts to find out. */
+    /**
+     * Returns whether {@code node} runs or stores a shared log that may have the type of {@code group}, and starts to
+     * find out.
+     */
     boolean mayShare(NodeCensus node, GroupId group);
 
-    /** Returns whether the node at {@code address}, which does not reply, has {@code group} neither as a group nor as a part. */
+    /**
+     * Returns whether the node at {@code address}, which does not reply, has {@code group} neither as a group nor as a
+     * part.
+     */
     boolean cannotHave(String address, GroupId group);
 
-    /** Returns why this node is not ready. A new type that waits for other nodes is no reason, because a rolling update must continue. */
+    /**
+     * Returns why this node is not ready. A new type that waits for other nodes is no reason, because a rolling update
+     * must continue.
+     */
     List<String> obstacles();
 
     /** Returns whether this node runs {@code group} as a shared log. */

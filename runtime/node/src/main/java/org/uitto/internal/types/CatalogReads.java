@@ -72,7 +72,9 @@ final class CatalogReads {
         return isRead;
     }
 
-    /** Returns whether the leaders of {@code logs} have confirmed that they lack a type, and starts the missing reads. */
+    /**
+     * Returns whether the leaders of {@code logs} have confirmed that they lack a type, and starts the missing reads.
+     */
     boolean isAbsentFrom(Collection<GroupId> logs, PlacedType placed) {
         List<GroupId> unread =
                 logs.stream().filter(log -> !ensureRead(log, placed.number)).toList();

@@ -15,7 +15,9 @@ public interface HostedType {
     /** Returns the name of its first group. */
     String group();
 
-    /** Returns the group of the shared log that this node's settings select for a new type; empty for its own groups. */
+    /**
+     * Returns the group of the shared log that this node's settings select for a new type; empty for its own groups.
+     */
     Optional<String> configuredLog();
 
     /** Starts its own groups. */

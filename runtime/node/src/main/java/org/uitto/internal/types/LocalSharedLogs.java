@@ -22,7 +22,10 @@ import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.shared.SharedAddressing;
 import org.uitto.replicated.internal.shared.SharedLog;
 
-/** Runs this node's replicas of shared logs, and keeps their list in its journal. Used by the actor of the {@link TypePlacement}. */
+/**
+ * Runs this node's replicas of shared logs, and keeps their list in its journal. Used by the actor of the
+ * {@link TypePlacement}.
+ */
 final class LocalSharedLogs {
 
     private final LocalReplicaRunner hosting;
@@ -128,7 +131,10 @@ final class LocalSharedLogs {
         }
     }
 
-    /** Stops the replicas that were started for a type that has turned out to be elsewhere. Such a log would never get a leader. */
+    /**
+     * Stops the replicas that were started for a type that has turned out to be elsewhere. Such a log would never get a
+     * leader.
+     */
     void stopUnlisted(Predicate<GroupId> isNeeded) {
         for (GroupId group : List.copyOf(started.keySet())) {
             if (!listed().contains(group) && !unlisted.contains(group) && !isNeeded.test(group)) {

@@ -23,7 +23,10 @@ import org.uitto.internal.hosting.TypeLookup;
 import org.uitto.internal.types.PlacedType.Phase;
 import org.uitto.log.GroupId;
 
-/** Searches the cluster for the types that have a configured log, and adds those that no node has. Used by the actor of the {@link TypePlacement}. */
+/**
+ * Searches the cluster for the types that have a configured log, and adds those that no node has. Used by the actor of
+ * the {@link TypePlacement}.
+ */
 final class NewTypeSearch {
     private static final Duration CENSUS_TIMEOUT = Duration.ofSeconds(1);
     static final Duration WARNING_DELAY = Duration.ofSeconds(15);

@@ -12,14 +12,18 @@ import org.uitto.log.GroupId;
 import org.uitto.log.store.LogStore;
 import org.uitto.log.store.internal.SharedLogRecords;
 
-/** Keeps a part of a shared log from running as a group of its own on this node, also after a downgrade to Uitto 0.6. */
+/**
+ * Keeps a part of a shared log from running as a group of its own on this node, also after a downgrade to Uitto 0.6.
+ */
 final class OwnGroupCloser {
     private final NodeEnvironment environment;
     private final Supplier<LocalReplicaRunner> hosting;
     private final Aliases aliases;
     private final Executor actor;
 
-    /** Held while an own group is started or stopped, so that none starts after its type has turned out to be a part. */
+    /**
+     * Held while an own group is started or stopped, so that none starts after its type has turned out to be a part.
+     */
     private final Object ownGroupsLock = new Object();
 
     /** The parts whose own groups this process has stopped. */
@@ -42,7 +46,10 @@ final class OwnGroupCloser {
         }
     }
 
-    /** Stops a part's own group, which only the settings have started and is still empty, and then writes the {@link PartMarker}. */
+    /**
+     * Stops a part's own group, which only the settings have started and is still empty, and then writes the
+     * {@link PartMarker}.
+     */
     void close(GroupId part) {
         if (aliases.logOf(part).isEmpty()) {
             closed.remove(part);

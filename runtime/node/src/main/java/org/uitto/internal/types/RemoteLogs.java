@@ -16,8 +16,9 @@ import org.uitto.log.Lineage;
 import org.uitto.node.Contact;
 
 /**
- * Finds the shared logs of nodes that contact this one, but that it does not know. A node that has lost its disk and lacks the setting starts no log, so it would
- * otherwise ignore the leader that keeps it from bootstrapping an ordinary group again. Thread-safe.
+ * Finds the shared logs of nodes that contact this one, but that it does not know. A node that has lost its disk and
+ * lacks the setting starts no log, so it would otherwise ignore the leader that keeps it from bootstrapping an ordinary
+ * group again. Thread-safe.
  */
 final class RemoteLogs {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -45,7 +46,10 @@ final class RemoteLogs {
         return announced;
     }
 
-    /** Called when a node addresses this one as a member of a group that it may not run. A node with data ignores that, because the sender may be of another cluster. */
+    /**
+     * Called when a node addresses this one as a member of a group that it may not run. A node with data ignores that,
+     * because the sender may be of another cluster.
+     */
     void onCall(Contact from) {
         String address = from.toString();
         if (environment.registry().contacts().contains(address)

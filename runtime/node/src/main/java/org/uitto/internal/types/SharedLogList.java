@@ -17,7 +17,10 @@ import org.uitto.log.NodeId;
 import org.uitto.log.store.internal.LogJournalActor;
 import org.uitto.log.store.internal.SharedLogRecords;
 
-/** Persists the names of the shared logs that this node must read before it creates an entity type. Restarts after a failure of the journal. */
+/**
+ * Persists the names of the shared logs that this node must read before it creates an entity type. Restarts after a
+ * failure of the journal.
+ */
 final class SharedLogList extends LogJournalActor {
     /** Requests that the list have a log. */
     record Add(GroupId log) implements NoSerializationVerificationNeeded, DeadLetterSuppression {}

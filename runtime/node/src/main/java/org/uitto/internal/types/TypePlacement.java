@@ -36,8 +36,9 @@ import org.uitto.log.GroupId;
 import org.uitto.node.Contact;
 
 /**
- * Finds out where each entity type of this node lives, and runs it there: in its own groups, or in a shared log. The settings decide only for a type that no node has; see
- * {@code docs/internals/mechanisms/shared-log.md}. The methods that are private or serve the {@link NewTypeSearch} run in one actor, and all others are thread-safe.
+ * Finds out where each entity type of this node lives, and runs it there: in its own groups, or in a shared log. The
+ * settings decide only for a type that no node has; see {@code docs/internals/mechanisms/shared-log.md}. The methods
+ * that are private or serve the {@link NewTypeSearch} run in one actor, and all others are thread-safe.
  */
 public final class TypePlacement implements TypeLocations {
     private static final Duration MIN_PAUSE = Duration.ofMillis(20);
@@ -79,7 +80,10 @@ public final class TypePlacement implements TypeLocations {
         this.ownGroups = new OwnGroupCloser(environment, hosting, aliases, this::execute);
     }
 
-    /** Runs a type. Without a configured log, its own groups start before this method returns. A repeated call starts those that were stopped. */
+    /**
+     * Runs a type. Without a configured log, its own groups start before this method returns. A repeated call starts
+     * those that were stopped.
+     */
     public void host(HostedType type) {
         hosting.get().onHosted(new GroupId(type.group()));
         type.configuredLog().map(GroupId::new).ifPresent(hosting.get()::requireNoActorNamed);
@@ -212,7 +216,9 @@ public final class TypePlacement implements TypeLocations {
                         || holdsMovedType(placed));
     }
 
-    /** Only a replica that has no data asks, so the first group may be lost. It may also have yet to get a leader's log. */
+    /**
+     * Only a replica that has no data asks, so the first group may be lost. It may also have yet to get a leader's log.
+     */
     private boolean holdsMovedType(PlacedType placed) {
         Optional<String> reason = search.lostFirstGroup(placed);
         if (reason.isPresent()

@@ -40,7 +40,9 @@ public interface Parts<State> {
      */
     void onSnapshotStored(SnapshotBytes snapshot, long stateOffset);
 
-    /** Returns the parts whose events go into the next snapshot unread, each with the lowest index that these may have. */
+    /**
+     * Returns the parts whose events go into the next snapshot unread, each with the lowest index that these may have.
+     */
     Map<String, Long> unreadIndexes(State state);
 
     /** Like {@link #unreadIndexes}, for the parts that have resumed since the last call. */

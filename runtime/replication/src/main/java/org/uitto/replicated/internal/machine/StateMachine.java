@@ -13,11 +13,12 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 
 /**
- * The state machine of a replica: a single actor, or the entities of a group. The replica owns the log, the sessions and the
- * order of commands, and calls application code only through this interface.
+ * The state machine of a replica: a single actor, or the entities of a group. The replica owns the log, the sessions
+ * and the order of commands, and calls application code only through this interface.
  *
  * <p>A state is an immutable value, because the replica holds several versions at once: the committed one, those after
- * uncommitted commands, and those that other threads serialize. Every method is called on the replica's thread, and must not block.
+ * uncommitted commands, and those that other threads serialize. Every method is called on the replica's thread, and
+ * must not block.
  */
 public interface StateMachine<Command, Event, State> {
     /** Returns the state before the first event. */
@@ -30,23 +31,31 @@ public interface StateMachine<Command, Event, State> {
     Decision<Event, State> read(State state, Command command);
 
     /**
-     * Returns the state after events from the log, which must be the same on every replica. They can no longer be rejected, so an
-     * exception halts the replica.
+     * Returns the state after events from the log, which must be the same on every replica. They can no longer be
+     * rejected, so an exception halts the replica.
      */
     State apply(State state, List<Event> events);
 
     /** Returns the state for one that was read from a snapshot. An exception halts the replica. */
     State restore(Object snapshot);
 
-    /** Returns the means to compare {@code state} between replicas; empty if it is known to depend on this node's code. */
+    /**
+     * Returns the means to compare {@code state} between replicas; empty if it is known to depend on this node's code.
+     */
     Optional<Checksum> checksum(State state);
 
-    /** Returns whether a command or a read is served during a dispute, in which the replicas' states differ and none has a majority. */
+    /**
+     * Returns whether a command or a read is served during a dispute, in which the replicas' states differ and none has
+     * a majority.
+     */
     default boolean isAllowedInDispute(State state, Object command, boolean isRead) {
         return false;
     }
 
-    /** Returns a command for the same entity that the leader must handle before {@code command}, if there is one. Needs protocol version 4. */
+    /**
+     * Returns a command for the same entity that the leader must handle before {@code command}, if there is one. Needs
+     * protocol version 4.
+     */
     default @Nullable Command prerequisite(State state, Command command) {
         return null;
     }
@@ -83,8 +92,8 @@ public interface StateMachine<Command, Event, State> {
      * The timers of a state.
      *
      * @param next those that the leader runs now
-     * @param corrections returns the commands that correct all stored deadlines, after the clock was found to have been ahead. An empty
-     *     element asks for a pause
+     * @param corrections returns the commands that correct all stored deadlines, after the clock was found to have been
+     *     ahead. An empty element asks for a pause
      */
     record TimerSchedule<Command>(Timers<Command> next, Supplier<Iterator<Optional<Command>>> corrections) {}
 

@@ -18,8 +18,8 @@ import org.uitto.store.internal.Stores;
 
 /**
  * Keeps most of a state on disk, if this node's settings say so. The replica loads what commands and events need before
- * it passes them to the {@link StateMachine}. Each method is called on the replica's thread and does not block. The last
- * four methods need a store that {@link #usesDisk}, but a shared log always uses {@link #save}.
+ * it passes them to the {@link StateMachine}. Each method is called on the replica's thread and does not block. The
+ * last four methods need a store that {@link #usesDisk}, but a shared log always uses {@link #save}.
  */
 public interface StateStore<State> {
     /**
@@ -65,7 +65,8 @@ public interface StateStore<State> {
     /**
      * What the store knows of other versions of the application's classes.
      *
-     * @param differences collects, until the replica drains it, how the states that were read or rewritten differ from the classes
+     * @param differences collects, until the replica drains it, how the states that were read or rewritten differ from
+     *     the classes
      * @param isRewriting whether some records on disk have not been checked yet
      * @param onDisk the classes of which records on disk are known to have other versions
      * @param isPostponed whether old records are still left unchanged; see {@link #onRolledOut}
@@ -92,7 +93,10 @@ public interface StateStore<State> {
     /** Returns whether the settings select the disk. The state is then always there. */
     boolean usesDisk();
 
-    /** Returns the state of a snapshot of either kind, in the store that this node uses. An inherited state needs an unused folder. */
+    /**
+     * Returns the state of a snapshot of either kind, in the store that this node uses. An inherited state needs an
+     * unused folder.
+     */
     CompletionStage<State> open(Saved snapshot);
 
     /** Returns whether it is still opening a part of the committed state, for which later entries and reads wait. */
@@ -103,7 +107,10 @@ public interface StateStore<State> {
     /** Releases an opened state that is never committed. Ignores any other value. */
     void discard(Object value);
 
-    /** Takes the committed state after each change, starts to write it if that is due, and returns it {@linkplain #trim trimmed}. */
+    /**
+     * Takes the committed state after each change, starts to write it if that is due, and returns it {@linkplain #trim
+     * trimmed}.
+     */
     State onCommitted(State state);
 
     /** Returns an equal state without the changes that have been written. */
@@ -119,7 +126,9 @@ public interface StateStore<State> {
 
     List<ViewStatus> views();
 
-    /** Returns the checksums of the views' rows in a state on the heap; empty if there are none. Blocks, on any thread. */
+    /**
+     * Returns the checksums of the views' rows in a state on the heap; empty if there are none. Blocks, on any thread.
+     */
     byte[] checksumsOfViews(State state);
 
     /**
@@ -138,7 +147,9 @@ public interface StateStore<State> {
     /** Takes the {@link #builtViews} of the snapshot that was just restored. */
     void restoreBuiltViews(byte[] views);
 
-    /** Loads what commands or events need. {@code then} runs in any case, and its caller checks {@link #isLoaded} again. */
+    /**
+     * Loads what commands or events need. {@code then} runs in any case, and its caller checks {@link #isLoaded} again.
+     */
     void load(State state, List<?> commandsOrEvents, Runnable then);
 
     /** Like {@link #load}, but blocks. Only a procedure whose reads cannot be foreseen needs that. */

@@ -11,7 +11,9 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.session.Sessions;
 
-/** The committed state of one state machine and what is known about its data, as the {@link ReleaseChecks} read them. */
+/**
+ * The committed state of one state machine and what is known about its data, as the {@link ReleaseChecks} read them.
+ */
 public interface AppliedState<State> {
     State state();
 

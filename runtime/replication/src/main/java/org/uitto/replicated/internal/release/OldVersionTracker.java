@@ -30,8 +30,8 @@ import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 /**
- * Finds the old versions of the application's classes in all places where a replica stores them, for its status. It also starts the snapshots
- * that make migrated states durable, once all members run the release. Not thread-safe.
+ * Finds the old versions of the application's classes in all places where a replica stores them, for its status. It
+ * also starts the snapshots that make migrated states durable, once all members run the release. Not thread-safe.
  */
 final class OldVersionTracker implements VersionObserver {
 
@@ -166,7 +166,10 @@ final class OldVersionTracker implements VersionObserver {
         return checks.machine.parts() != null && store != null && store.usesDisk();
     }
 
-    /** A snapshot must name them when the rollout is complete. Otherwise a rollback would read their defaults from the log. */
+    /**
+     * A snapshot must name them when the rollout is complete. Otherwise a rollback would read their defaults from the
+     * log.
+     */
     private void searchRemovedFields(boolean hasUnreadable) {
         int nameCount = applied.classes().nameCount();
         if (nameCount == 0 && !classes.hasRemovedFields()) {
@@ -211,7 +214,10 @@ final class OldVersionTracker implements VersionObserver {
         wasRewriting = isRewriting;
     }
 
-    /** Describes the removals in a rollout that may hide a skipped migration. The older members can still store values that these would refuse. */
+    /**
+     * Describes the removals in a rollout that may hide a skipped migration. The older members can still store values
+     * that these would refuse.
+     */
     List<String> skippedMigrations() {
         return skippedMigrations;
     }

@@ -71,7 +71,10 @@ public final class ReleaseChecks<State> {
         versions.checkAgain();
     }
 
-    /** Returns how much a leader with this release could not serve. A suspended part counts here, but keeps no node from being ready. */
+    /**
+     * Returns how much a leader with this release could not serve. A suspended part counts here, but keeps no node from
+     * being ready.
+     */
     long unservedCount() {
         return compatibility.unserved().count() + countParts(PartStatus.State.SUSPENDED);
     }
@@ -93,7 +96,10 @@ public final class ReleaseChecks<State> {
         handover.startRound();
     }
 
-    /** Called when this node is elected although it has skipped events, and at each {@link ReplicaInput.RetryOutdatedTransfer}. */
+    /**
+     * Called when this node is elected although it has skipped events, and at each
+     * {@link ReplicaInput.RetryOutdatedTransfer}.
+     */
     public void onElectedWhileBehind(long term) {
         outdatedLeader.onLeading(term);
     }

@@ -55,7 +55,10 @@ public final class UnknownDataTracker {
         return !parts.isEmpty() && (parts.contains(part) || parts.contains(null));
     }
 
-    /** Returns whether a snapshot would lack the data. A shared log instead carries the bytes of a part that lacks fields. */
+    /**
+     * Returns whether a snapshot would lack the data. A shared log instead carries the bytes of a part that lacks
+     * fields.
+     */
     public boolean isLostInSnapshot() {
         return isBehind() || parts.contains(null);
     }

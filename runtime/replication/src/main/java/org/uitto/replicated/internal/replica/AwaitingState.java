@@ -31,9 +31,10 @@ import org.uitto.role.internal.StateMachineNotification.TransferBegun;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
- * The phase of a replica whose group inherits its initial state, until it has that state or a snapshot. If neither arrives,
- * it fetches a snapshot from a peer; see {@code docs/internals/mechanisms/splitting.md}. A replica that has started
- * {@linkplain ReplicaSetup#isStateless without its state} stays in this phase. One whose store is corrupt, or whose snapshot is incomplete, returns to it.
+ * The phase of a replica whose group inherits its initial state, until it has that state or a snapshot. If neither
+ * arrives, it fetches a snapshot from a peer; see {@code docs/internals/mechanisms/splitting.md}. A replica that has
+ * started {@linkplain ReplicaSetup#isStateless without its state} stays in this phase. One whose store is corrupt, or
+ * whose snapshot is incomplete, returns to it.
  */
 final class AwaitingState<Command, Event, State> extends Replica<Command, Event, State> {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);

@@ -27,7 +27,8 @@ import org.uitto.role.internal.RaftInput;
 
 /**
  * Passes requests for committed events to the replica's {@link EventFeed}, a separate actor, so that readers cannot
- * delay the replica. The feed starts on the first request, or immediately if events are retained or entities were erased. Erasures also start the {@link Purger}. Not thread-safe.
+ * delay the replica. The feed starts on the first request, or immediately if events are retained or entities were
+ * erased. Erasures also start the {@link Purger}. Not thread-safe.
  */
 final class EventEndpoint {
     private final ActorContext<ReplicaInput> context;

@@ -16,8 +16,8 @@ import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.role.internal.StateMachineNotification.StateReplaced;
 
 /**
- * Holds Raft's notices, in order, while a {@link StateStore} opens the snapshot or loads the entities that the first of them needs. To the replica
- * this looks like a late delivery. Not thread-safe.
+ * Holds Raft's notices, in order, while a {@link StateStore} opens the snapshot or loads the entities that the first of
+ * them needs. To the replica this looks like a late delivery. Not thread-safe.
  */
 final class NoticeQueue<State> {
     /** Committed entries are loaded in portions of about this size. */

@@ -26,8 +26,9 @@ import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**
- * Adds idempotency keys and durable messages to the state machine of an application. Both are rows in the group's state. The leader
- * decides their changes together with each command, and logs them as {@link RowsChanged}, which the application's machine never sees.
+ * Adds idempotency keys and durable messages to the state machine of an application. Both are rows in the group's
+ * state. The leader decides their changes together with each command, and logs them as {@link RowsChanged}, which the
+ * application's machine never sees.
  */
 final class RowStateMachine implements StateMachine<Object, Object, Object> {
     private final StateMachine<Object, Object, Object> machine;
@@ -119,7 +120,9 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
         return events.isEmpty() ? state : rewrap(state, machine.apply(unwrap(state), events));
     }
 
-    /** An erasure waits for the entity's messages and keys. A message waits for the same as any command of its receiver. */
+    /**
+     * An erasure waits for the entity's messages and keys. A message waits for the same as any command of its receiver.
+     */
     @Override
     public @Nullable Object prerequisite(Object state, Object command) {
         if (command instanceof KeyTask || GroupMessages.isRequest(command)) {

@@ -12,7 +12,10 @@ import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.part.InPart;
 
-/** Runs the timers of each part of a shared log separately, so that a commit costs nothing for the parts that it does not change. Not thread-safe. */
+/**
+ * Runs the timers of each part of a shared log separately, so that a commit costs nothing for the parts that it does
+ * not change. Not thread-safe.
+ */
 final class SharedTimers<State> implements ReplicaTimers<Object, State> {
     private final Parts<State> parts;
     private final Function<Function<Object, Timers<Object>>, RunningTimers<Object, Object>> factory;

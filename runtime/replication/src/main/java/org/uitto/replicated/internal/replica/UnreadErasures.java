@@ -8,8 +8,8 @@ import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.state.CommittedState;
 
 /**
- * Tracks the erasures that the parts of a shared log have not applied, because this replica has carried them unread. Every snapshot
- * from that time has the erased data. Not thread-safe.
+ * Tracks the erasures that the parts of a shared log have not applied, because this replica has carried them unread.
+ * Every snapshot from that time has the erased data. Not thread-safe.
  */
 final class UnreadErasures {
     /**

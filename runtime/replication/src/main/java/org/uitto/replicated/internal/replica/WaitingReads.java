@@ -140,7 +140,10 @@ final class WaitingReads<Command, Event, State> {
         refuse(batch, Failure.NOT_LEADER, "This node is not the leader");
     }
 
-    /** Makes the callers repeat a batch of queries. Their proxy would take a replica that holds them for one that is down. */
+    /**
+     * Makes the callers repeat a batch of queries. Their proxy would take a replica that holds them for one that is
+     * down.
+     */
     void postpone(ReadBatch batch) {
         Rejection reason = applied.parts() != null
                 ? new Rejection(

@@ -15,19 +15,23 @@ import org.uitto.store.internal.StoreFiles;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /**
- * The files of the parts' disk stores in the snapshots of a shared log. All are in the snapshot's folder, with the part's number before their names. Each store reads and writes a
- * temporary folder of its own, with hard links to them. Used on the replica's thread.
+ * The files of the parts' disk stores in the snapshots of a shared log. All are in the snapshot's folder, with the
+ * part's number before their names. Each store reads and writes a temporary folder of its own, with hard links to them.
+ * Used on the replica's thread.
  */
 final class PartFiles {
-    /** The parent of the folders from which stores are opened. It is outside the snapshot folders, which may be deleted at any time. */
+    /**
+     * The parent of the folders from which stores are opened. It is outside the snapshot folders, which may be deleted
+     * at any time.
+     */
     private static final String OPENING = "opening/";
 
     private final SnapshotFolders disk;
     private final String root;
 
     /**
-     * The folder of the latest known snapshot, and then those that were filled since. One of them is that of the current
-     * snapshot. Operations on the disk remove those that are gone.
+     * The folder of the latest known snapshot, and then those that were filled since. One of them is that of the
+     * current snapshot. Operations on the disk remove those that are gone.
      */
     private Deque<String> folders = new ConcurrentLinkedDeque<>();
 
@@ -104,7 +108,10 @@ final class PartFiles {
         });
     }
 
-    /** Returns the folder in which a part's store writes its files for the snapshot in {@code folder}. It is reserved together with that. */
+    /**
+     * Returns the folder in which a part's store writes its files for the snapshot in {@code folder}. It is reserved
+     * together with that.
+     */
     static String savingFolderOf(Row row, String folder) {
         return folder + "-" + row.number();
     }

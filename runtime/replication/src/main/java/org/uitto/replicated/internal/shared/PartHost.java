@@ -12,7 +12,10 @@ import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 
-/** The services that a replica provides to a {@link SharedStateMachine}, besides its context. Used on the replica's thread. */
+/**
+ * The services that a replica provides to a {@link SharedStateMachine}, besides its context. Used on the replica's
+ * thread.
+ */
 public interface PartHost {
     /** Creates the state machine that a group of its own would have. */
     StateMachine<Object, Object, Object> create(
@@ -33,7 +36,9 @@ public interface PartHost {
     /** Returns the index of the latest snapshot that was restored or stored; 0 without any. */
     long snapshotIndex();
 
-    /** Passes on the applied events of {@code parts} after the latest snapshot, in order and on the replica's thread. */
+    /**
+     * Passes on the applied events of {@code parts} after the latest snapshot, in order and on the replica's thread.
+     */
     CompletionStage<Void> readForCarrying(Set<String> parts, BiConsumer<String, UnreadEvent> events);
 
     /** Returns whether the replica's state is not known to have diverged. */

@@ -29,8 +29,9 @@ import org.uitto.replicated.internal.shared.Catalog.Row;
 import org.uitto.store.internal.StoreException;
 
 /**
- * The state machine of one part on one replica, until the replica stops or restores a snapshot. It first resumes the {@link SuspendedPart}: it reads the stored state on another
- * thread, opens the store, and applies the later events in steps. Used on the replica's thread.
+ * The state machine of one part on one replica, until the replica stops or restores a snapshot. It first resumes the
+ * {@link SuspendedPart}: it reads the stored state on another thread, opens the store, and applies the later events in
+ * steps. Used on the replica's thread.
  */
 final class PartRunner {
     private static final int EVENTS_PER_STEP = 2_000;

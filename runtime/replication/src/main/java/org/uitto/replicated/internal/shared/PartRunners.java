@@ -31,8 +31,9 @@ import org.uitto.store.internal.StoreException;
 import org.uitto.text.internal.Sentences;
 
 /**
- * Starts, tracks and stops the {@link PartRunner}s of one replica, as its committed state and the application's types require. A part that cannot start stays suspended, and
- * does not affect the others. Used on the replica's thread, unless a method says otherwise.
+ * Starts, tracks and stops the {@link PartRunner}s of one replica, as its committed state and the application's types
+ * require. A part that cannot start stays suspended, and does not affect the others. Used on the replica's thread,
+ * unless a method says otherwise.
  */
 @SuppressWarnings("ReferenceEquality") // An unchanged catalog is identical.
 final class PartRunners {
@@ -109,7 +110,9 @@ final class PartRunners {
         return runners.values();
     }
 
-    /** Passes each part that runs in {@code state} to {@code action}, with its own state, in the order of the catalog. */
+    /**
+     * Passes each part that runs in {@code state} to {@code action}, with its own state, in the order of the catalog.
+     */
     void forEach(SharedState state, BiConsumer<PartRunner, Object> action) {
         for (Row row : state.catalog.rows()) {
             PartRunner runner = runners.get(row.name());

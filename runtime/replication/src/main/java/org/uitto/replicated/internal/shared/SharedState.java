@@ -16,7 +16,8 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.shared.Catalog.Row;
 
 /**
- * The state of a shared log: its catalog, and the content of each part. That is the state of the part's machine, or a {@link SuspendedPart}. Immutable.
+ * The state of a shared log: its catalog, and the content of each part. That is the state of the part's machine, or a
+ * {@link SuspendedPart}. Immutable.
  *
  * <p>The contents are in chunks, so that a change, and the search for changes, hardly depend on the number of parts.
  */

@@ -33,7 +33,10 @@ import org.uitto.replicated.internal.shared.Catalog.Row;
 import org.uitto.replicated.internal.shared.SharedLeadership.AwaitPart;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
-/** The state machine of a shared log. It passes each command and event to the machine of its part, which does not know that it shares the log. */
+/**
+ * The state machine of a shared log. It passes each command and event to the machine of its part, which does not know
+ * that it shares the log.
+ */
 public final class SharedStateMachine implements StateMachine<Object, Object, SharedState> {
     private final SharedLog log;
     private final StateMachineContext context;
@@ -205,7 +208,8 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     }
 
     /**
-     * Pauses or resumes the relays of all running parts, and replies whether all agree. The relay of a part that has started since the pause does not.
+     * Pauses or resumes the relays of all running parts, and replies whether all agree. The relay of a part that has
+     * started since the pause does not.
      *
      * @param agrees the reply of the log itself
      */

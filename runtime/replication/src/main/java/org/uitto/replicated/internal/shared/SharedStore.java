@@ -25,7 +25,10 @@ import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.shared.Catalog.Row;
 
-/** Combines the stores of the parts of a shared log. What runs for each commit costs only as much as the parts that were used. */
+/**
+ * Combines the stores of the parts of a shared log. What runs for each commit costs only as much as the parts that were
+ * used.
+ */
 final class SharedStore implements StateStore<SharedState> {
     private final PartRunners runners;
     private final PartHost host;

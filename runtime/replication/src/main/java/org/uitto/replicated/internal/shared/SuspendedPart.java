@@ -12,8 +12,8 @@ import scala.collection.immutable.List$;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The data of a part that this node has not read: what a snapshot has, and the events after that. Every part starts like
- * this, and a {@link PartRunner} resumes it.
+ * The data of a part that this node has not read: what a snapshot has, and the events after that. Every part starts
+ * like this, and a {@link PartRunner} resumes it.
  */
 final class SuspendedPart implements StateStore.Checkpoint {
     /** Null if no snapshot has the part. */
@@ -27,7 +27,10 @@ final class SuspendedPart implements StateStore.Checkpoint {
 
     private volatile @Nullable List<UnreadEvent> inOrder;
 
-    /** The state that this data has become. Uncommitted states of the log still hold this object then. Used on the replica's thread. */
+    /**
+     * The state that this data has become. Uncommitted states of the log still hold this object then. Used on the
+     * replica's thread.
+     */
     @Nullable
     Object resumedState;
 

@@ -150,7 +150,10 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return reader.replayEndsAtIndex;
     }
 
-    /** Sets the check that runs while the data from the disk or a leader's snapshot is loaded. It throws if the heap is exhausted. */
+    /**
+     * Sets the check that runs while the data from the disk or a leader's snapshot is loaded. It throws if the heap is
+     * exhausted.
+     */
     public void checkRoomWith(Runnable check) {
         roomCheck = check;
     }
@@ -229,7 +232,10 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return new StateVersion<>(machine, diskStore(), state, sessions, index, origin);
     }
 
-    /** Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot may be taken. */
+    /**
+     * Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot
+     * may be taken.
+     */
     boolean needsLogForFailedEntities() {
         return machine.failures(state).needLog();
     }
@@ -476,7 +482,10 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return earlierSchemas;
     }
 
-    /** Reads {@code uncommitted}, the rest of the log, for a new leader. That shows whether this node has the classes of its events. */
+    /**
+     * Reads {@code uncommitted}, the rest of the log, for a new leader. That shows whether this node has the classes of
+     * its events.
+     */
     public SpeculativeState<State> readUncommitted(List<EntryBatch> uncommitted) throws CodecException {
         return readAhead(false).run(uncommitted);
     }

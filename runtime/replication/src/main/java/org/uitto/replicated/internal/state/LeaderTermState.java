@@ -46,8 +46,9 @@ import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.replicated.internal.state.HandledCommand.Proposed;
 
 /**
- * The replica's state for one term as leader: it decides whose turn it is. Commands wait in their sessions and mailboxes, pass
- * through the {@link CommandProposer}, and wait again for the {@link EffectRunner}. Discarded when the leadership ends.
+ * The replica's state for one term as leader: it decides whose turn it is. Commands wait in their sessions and
+ * mailboxes, pass through the {@link CommandProposer}, and wait again for the {@link EffectRunner}. Discarded when the
+ * leadership ends.
  */
 public final class LeaderTermState<Command, Event, State> {
 
@@ -163,7 +164,10 @@ public final class LeaderTermState<Command, Event, State> {
         return confirmations;
     }
 
-    /** Returns by how many milliseconds the time has turned out to be ahead of the clock since the last call; normally 0. */
+    /**
+     * Returns by how many milliseconds the time has turned out to be ahead of the clock since the last call; normally
+     * 0.
+     */
     public long takeSetback() {
         return time.takeSetback();
     }
@@ -261,7 +265,10 @@ public final class LeaderTermState<Command, Event, State> {
         mailboxes.add(command, () -> !declaresTimer.test(proposer.speculative));
     }
 
-    /** Handles the commands in the mailboxes whose turn has come. In a dispute, those of clients are rejected, and the leader's own wait. */
+    /**
+     * Handles the commands in the mailboxes whose turn has come. In a dispute, those of clients are rejected, and the
+     * leader's own wait.
+     */
     public void handleQueued() {
         time.advance();
         expiry.check();
@@ -298,7 +305,10 @@ public final class LeaderTermState<Command, Event, State> {
         }
     }
 
-    /** Starts to load what {@code commands} need, unless they can be handled now. Returns whether their session has to wait for that. */
+    /**
+     * Starts to load what {@code commands} need, unless they can be handled now. Returns whether their session has to
+     * wait for that.
+     */
     public boolean startLoading(LeaderSession session, List<?> commands) {
         StateStore<State> store = machine.store();
         if (store == null || store.isLoaded(proposer.speculative, commands)) {
@@ -351,7 +361,8 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     /**
-     * Handles one command of {@code session} on the speculative state. A duplicate gets its original result, even if that leader had other classes.
+     * Handles one command of {@code session} on the speculative state. A duplicate gets its original result, even if
+     * that leader had other classes.
      *
      * @param command a {@link CodecException} if it cannot be deserialized
      * @return false if it has to wait in its session
@@ -399,7 +410,10 @@ public final class LeaderTermState<Command, Event, State> {
                 : command;
     }
 
-    /** Handles a command now, or leaves it in its entity's mailbox. Returns false if it has to wait in its session instead. */
+    /**
+     * Handles a command now, or leaves it in its entity's mailbox. Returns false if it has to wait in its session
+     * instead.
+     */
     private boolean dispatch(LeaderSession session, QueuedCommand<Command> queued) {
         boolean isOccupied = mailboxes.isOccupiedFor(queued);
         // Before version 4, the next leader would not accept the gap that later commands leave in the log.

@@ -35,13 +35,15 @@ import org.uitto.replicated.internal.release.VersionObserver;
 import org.uitto.replicated.internal.session.CommandEntry;
 
 /**
- * Reads the events of one log entry at a time, and records what this node's classes cannot represent during a rolling update. Not
- * thread-safe.
+ * Reads the events of one log entry at a time, and records what this node's classes cannot represent during a rolling
+ * update. Not thread-safe.
  */
 final class LogEventReader<Event, State> {
     private static final byte[] NO_BYTES = {};
 
-    /** Comparing an event costs its serialization, so it ends after this many of one leader have shown no difference. */
+    /**
+     * Comparing an event costs its serialization, so it ends after this many of one leader have shown no difference.
+     */
     private static final int COMPARED_EVENTS = 1_000;
 
     final ValueCodec codec;
@@ -50,7 +52,9 @@ final class LogEventReader<Event, State> {
     VersionObserver versions = new VersionObserver() {};
     UnknownDataTracker skipped = new UnknownDataTracker();
 
-    /** The last index of the log at startup. Entries up to it may have been written with other versions of the classes. */
+    /**
+     * The last index of the log at startup. Entries up to it may have been written with other versions of the classes.
+     */
     long replayEndsAtIndex;
 
     /** The remote leader whose classes write the next entries; empty if unknown. */

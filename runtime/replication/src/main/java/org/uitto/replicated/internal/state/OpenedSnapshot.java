@@ -35,7 +35,10 @@ public final class OpenedSnapshot {
         this.isConverted = isConverted;
     }
 
-    /** Starts to open a snapshot. Returns null if it is restored without the store: from heap to heap, or because its classes are unknown. */
+    /**
+     * Starts to open a snapshot. Returns null if it is restored without the store: from heap to heap, or because its
+     * classes are unknown.
+     */
     public static <State> @Nullable CompletableFuture<OpenedSnapshot> open(
             SnapshotBytes bytes,
             CommittedState<?, State> applied,

@@ -36,9 +36,10 @@ import org.uitto.replicated.internal.shared.SharedStateCodec;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
 /**
- * Encodes and decodes a snapshot. Layout: a {@link ManifestPrefix} if it owns files; the {@link Sessions}; the state as {@link ValueCodec} writes any value,
- * preceded by serializer id, manifest and length (4 bytes); the {@link EntryMetadata}. A state of 2 GiB or more has the
- * length -1, and its real length (8 bytes) follows the metadata, which needs protocol version 2. Not thread-safe.
+ * Encodes and decodes a snapshot. Layout: a {@link ManifestPrefix} if it owns files; the {@link Sessions}; the state as
+ * {@link ValueCodec} writes any value, preceded by serializer id, manifest and length (4 bytes); the
+ * {@link EntryMetadata}. A state of 2 GiB or more has the length -1, and its real length (8 bytes) follows the
+ * metadata, which needs protocol version 2. Not thread-safe.
  */
 public final class SnapshotCodec {
     private static final int LENGTH_AT_THE_END = -1;

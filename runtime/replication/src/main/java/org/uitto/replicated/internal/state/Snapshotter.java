@@ -182,7 +182,10 @@ public final class Snapshotter implements SnapshotControl {
         }
     }
 
-    /** Sets whether the snapshot and the log of the previous release are kept for a rollback. A request still replaces them. */
+    /**
+     * Sets whether the snapshot and the log of the previous release are kept for a rollback. A request still replaces
+     * them.
+     */
     @Override
     public void setPostponed(boolean keepsOldData) {
         boolean hasEnded = isPostponed && !keepsOldData;

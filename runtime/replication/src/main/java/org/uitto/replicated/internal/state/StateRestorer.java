@@ -34,7 +34,10 @@ public final class StateRestorer<State> {
         this.codec = applied.codec();
     }
 
-    /** Records that the store has started to open a snapshot. What it finds there concerns the state after the next restore. */
+    /**
+     * Records that the store has started to open a snapshot. What it finds there concerns the state after the next
+     * restore.
+     */
     public void onOpening() {
         applied.isOpening = true;
     }
@@ -48,7 +51,10 @@ public final class StateRestorer<State> {
                         applied.state, reader.skipped.all(), applied.origin, applied.classes.names()));
     }
 
-    /** Takes over what is known about an inherited state. While it lacks fields, this replica takes no snapshot, so the other group keeps them. */
+    /**
+     * Takes over what is known about an inherited state. While it lacks fields, this replica takes no snapshot, so the
+     * other group keeps them.
+     */
     public void inheritMetadata(InheritedState inherited) {
         applied.origin = inherited.origin();
         inherited.classNames().forEach(applied.classes::restore);

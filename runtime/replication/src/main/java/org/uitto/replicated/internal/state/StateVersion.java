@@ -16,7 +16,10 @@ import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
 
-/** The committed state and sessions at one index, for a snapshot or a comparison of replicas. Used before the next entry is applied. */
+/**
+ * The committed state and sessions at one index, for a snapshot or a comparison of replicas. Used before the next entry
+ * is applied.
+ */
 public final class StateVersion<State> {
     private final StateMachine<?, ?, State> machine;
     private final Optional<StateStore<State>> diskStore;
@@ -49,7 +52,8 @@ public final class StateVersion<State> {
     }
 
     /**
-     * Prepares a task for another thread that computes the checksum of the sessions and the state, which must be comparable and non-null.
+     * Prepares a task for another thread that computes the checksum of the sessions and the state, which must be
+     * comparable and non-null.
      *
      * @param ofViews receives the result and the checksums of the views on that thread, if there are any
      */

@@ -207,12 +207,12 @@ final class RecordsBench implements Benchmark {
         awaitSuccess(() -> workload.query(ATTEMPT_TIMEOUT));
     }
 
-    /** Restores one node after the other, with the release that has made the backup. */
+    /** Restores the first node, from which the others copy the data, with the release that has made the backup. */
     private void restore() throws InterruptedException, TimeoutException, IOException {
         for (String node : cluster.nodes()) {
             Files.writeString(cluster.configOf(node), "uitto.release = \"\"\n", StandardOpenOption.APPEND);
-            Restore.to(ActorSystems.load(cluster.configOf(node)), BackupChain.endingWith(backup));
         }
+        Restore.to(ActorSystems.load(cluster.configOf(cluster.nodes().get(0))), BackupChain.endingWith(backup));
         startAll();
     }
 

@@ -373,8 +373,7 @@ public final class EntityTypeRouter {
                 (known, remaining) -> StageResults.all(known.ranges().stream()
                                 .map(range -> count(range, remaining))
                                 .toList())
-                        .thenApply(counts ->
-                                counts.stream().mapToInt(Integer::intValue).sum()));
+                        .thenApply(counts -> counts.stream().reduce(0, Math::addExact)));
     }
 
     /** Counts the entities in the slices of one group. */

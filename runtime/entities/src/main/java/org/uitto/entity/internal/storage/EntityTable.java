@@ -150,6 +150,11 @@ public final class EntityTable extends Entities implements StoredValues {
 
     /** Returns the entities of {@code part}, with their timers and import offsets, as the state of the group that hosts it. */
     public EntityTable only(EntityTypeKey<?> key, SliceRange part) {
+        if (!isOnDisk() && (part.isWhole() || part.isEmpty())) {
+            // A move must not stop its log for a pass over all timers and rows.
+            EntityTable kept = part.isWhole() ? this : NONE;
+            return new EntityTable(kept.records, kept.mailboxes, kept.rows, codec, part, SplitState.NONE, lastChange);
+        }
         return new EntityTable(
                 records.only(key, part),
                 mailboxes.filter(entry -> part.contains(key.sliceOf(entry._1()))),

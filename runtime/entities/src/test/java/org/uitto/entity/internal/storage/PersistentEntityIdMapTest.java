@@ -28,10 +28,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.entity.EntityPage;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Purse;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
+import org.uitto.store.internal.rows.Rows;
 
 class PersistentEntityIdMapTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
@@ -210,6 +212,22 @@ class PersistentEntityIdMapTest {
 
         assertEquals(20_000, listed);
         assertTrue(visits.get() < 30_000, visits + " ids were sorted");
+    }
+
+    @Test
+    void theCutOfAMoveSharesTheRecordsAndRowsInsteadOfFilteringThem() throws KryoSerializationException {
+        EntityTypeKey<Object> key = EntityTypeKey.create(Object.class, "Moved");
+        EntityTable table = EntityTable.none(CODEC, SliceRange.ALL)
+                .with(key.sliceOf("id"), "id", null, new EntityRecord(CODEC.rest("small")))
+                .withRows(Rows.EMPTY.with(UniqueRows.keysOf("id"), new byte[1]));
+
+        EntityTable moved = table.only(key, SliceRange.ALL);
+        EntityTable left = table.only(key, SliceRange.ALL.endingAt(0));
+
+        assertSame(table.heap(), moved.heap());
+        assertSame(table.rows(), moved.rows());
+        assertSame(HeapRecords.EMPTY, left.heap());
+        assertSame(Rows.EMPTY, left.rows());
     }
 
     @Test

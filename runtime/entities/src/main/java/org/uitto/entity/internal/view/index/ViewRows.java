@@ -52,6 +52,9 @@ record ViewRows(EntityMap<EntityRows> byEntity, TreeMap<byte[], ViewRows.Value> 
     }
 
     ViewRows only(SliceRange range) {
+        if (range.isWhole() || range.isEmpty()) {
+            return range.isWhole() ? this : EMPTY; // Spares a move the pass over all rows.
+        }
         return new ViewRows(
                 byEntity.only(range),
                 byKey.filter(row -> range.contains(row._2().slice())));

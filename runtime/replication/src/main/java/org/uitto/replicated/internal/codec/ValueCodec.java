@@ -43,8 +43,6 @@ import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.part.Blank;
 import org.uitto.replicated.internal.part.Compound;
 import org.uitto.replicated.internal.part.InPart;
-import org.uitto.replicated.internal.protocol.ErrorCode;
-import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * Serializes application values with the serializer that Pekko has for them. Layout: serializer id (4 bytes), manifest,
@@ -134,32 +132,30 @@ public final class ValueCodec {
         /** The message may quote an exception of the application, and must fit into a reply. */
         private static final int MAX_MESSAGE_CHARS = 8_000;
 
-        private final ErrorCode code;
+        private final boolean isTooLarge;
 
         public CodecException(String message) {
-            this(ErrorCode.NOT_SERIALIZABLE, message);
-        }
-
-        public CodecException(ErrorCode code, String message) {
-            super(shortened(message));
-            this.code = code;
+            this(message, false);
         }
 
         public CodecException(String message, Throwable cause) {
             super(shortened(message), cause);
-            this.code = ExceptionCauses.first(KryoBufferOverflowException.class, cause)
-                            .isPresent()
-                    ? ErrorCode.TOO_LARGE
-                    : ErrorCode.NOT_SERIALIZABLE;
+            this.isTooLarge = ExceptionCauses.first(KryoBufferOverflowException.class, cause)
+                    .isPresent();
         }
 
-        public ErrorCode code() {
-            return code;
+        private CodecException(String message, boolean isTooLarge) {
+            super(shortened(message));
+            this.isTooLarge = isTooLarge;
         }
 
-        /** Returns the rejection of a command that has this value. */
-        public Rejection rejection() {
-            return new Rejection(code, String.valueOf(getMessage()));
+        /** Creates the exception for a value that exceeds a size limit. */
+        public static CodecException tooLarge(String message) {
+            return new CodecException(message, true);
+        }
+
+        public boolean isTooLarge() {
+            return isTooLarge;
         }
 
         private static String shortened(String message) {

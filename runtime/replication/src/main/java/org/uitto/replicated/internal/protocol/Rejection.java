@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.protocol;
 
+import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 
@@ -8,6 +9,13 @@ public record Rejection(ErrorCode code, String message) {
     /** Creates a rejection that needs no special handling. */
     public static Rejection of(String message) {
         return new Rejection(ErrorCode.OTHER, message);
+    }
+
+    /** Creates the rejection for a value that cannot be written or read. */
+    public static Rejection of(CodecException failure) {
+        return new Rejection(
+                failure.isTooLarge() ? ErrorCode.TOO_LARGE : ErrorCode.NOT_SERIALIZABLE,
+                String.valueOf(failure.getMessage()));
     }
 
     /** Creates the rejection for a unique constraint. Its name is the first quoted text of the message, which is part of the protocol. */

@@ -21,7 +21,6 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
-import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
@@ -200,8 +199,7 @@ public final class CommandPacker {
         codec.appendCommand(toSend(command.command()), buffer, home, maxSize);
         int lengthBytes = buffer.position() - start;
         if (lengthBytes > maxSize.maxBytes()) {
-            throw new CodecException(
-                    ErrorCode.TOO_LARGE, "The command has " + lengthBytes + " bytes; " + maxSize.inWords());
+            throw CodecException.tooLarge("The command has " + lengthBytes + " bytes; " + maxSize.inWords());
         }
     }
 

@@ -27,10 +27,8 @@ final class FailureReporter {
     void failUnreadableReply(PendingCommand command, CodecException reason) {
         context.getLog().error("Cannot deserialize a reply from {}", setup.group(), reason);
         command.replyHandler()
-                .failed(reason.code()
-                        .attachTo(new ReplicationException.UnknownOutcome(
-                                "The command was handled, but its reply cannot be deserialized here: "
-                                        + reason.getMessage())));
+                .failed(ErrorCode.NOT_SERIALIZABLE.attachTo(new ReplicationException.UnknownOutcome(
+                        "The command was handled, but its reply cannot be deserialized here: " + reason.getMessage())));
     }
 
     static ReplicationException rejection(Failed failed) {
@@ -65,7 +63,7 @@ final class FailureReporter {
             return;
         }
         rejections.logRejection(command.command(), "for " + setup.group() + " cannot be sent", reason);
-        command.replyHandler().failed(rejection(reason.rejection().toResult(0, 0)));
+        command.replyHandler().failed(rejection(Rejection.of(reason).toResult(0, 0)));
     }
 
     void failReplyLost(PendingCommand command) {

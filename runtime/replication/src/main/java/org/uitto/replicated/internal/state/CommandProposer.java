@@ -184,7 +184,7 @@ final class CommandProposer<Command, Event, State> {
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             rejections.logRejection(command, "cannot be replicated", e);
             rejection = e instanceof CodecException codec
-                    ? codec.rejection()
+                    ? Rejection.of(codec)
                     : new Rejection(ErrorCode.NOT_SERIALIZABLE, String.valueOf(e.getMessage()));
         } catch (Throwable thrown) { // Crashing would not help, because the next leader would get the same command.
             Throwable e = ApplicationExceptionPolicy.contain(thrown);

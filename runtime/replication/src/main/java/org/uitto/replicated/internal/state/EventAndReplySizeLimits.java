@@ -8,7 +8,6 @@ import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.compatibility.OlderPeers;
-import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
@@ -77,8 +76,7 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
     private static ByteString serialize(Object message, SizeLimit limit, ValueCodec codec) throws CodecException {
         byte[] value = codec.writeReply(message, limit);
         if (value.length > limit.maxBytes()) {
-            throw new CodecException(
-                    ErrorCode.TOO_LARGE, "Its reply has " + value.length + " bytes; " + limit.inWords());
+            throw CodecException.tooLarge("Its reply has " + value.length + " bytes; " + limit.inWords());
         }
         return ByteString.fromArrayUnsafe(value);
     }

@@ -381,7 +381,7 @@ public final class LeaderTermState<Command, Event, State> {
             fail(origin, Failure.OVERLOADED, overloadMessage());
             return true; // Later commands wait until the proxy has retried it or given it up.
         } else if (!mustWait && unwrapIfRunning(command) instanceof CodecException unreadable) {
-            proposer.reject(session, origin, null, unreadable.rejection());
+            proposer.reject(session, origin, null, Rejection.of(unreadable));
         } else if (!mustWait
                 && setup.dispute().get().isPresent()
                 && !machine.isAllowedInDispute(proposer.speculative, command, false)) {

@@ -1,6 +1,7 @@
 package org.uitto.laboratory.simulate.program;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.uitto.entity.Key;
 import org.uitto.entity.View;
@@ -22,7 +23,14 @@ enum CartView {
     /** A constant key, while the number of items is even. */
     EVEN("even", 1, 1, 2, 3),
     /** Like {@link #SUM}, but its function throws after {@linkplain Entry#breaksView some events}. */
-    FAILING("failing", 1, 1, 2, 3);
+    FAILING("failing", 1, 1, 2, 3),
+    /** Many rows with long keys, so that a page is large and each entity has rows throughout it. */
+    LARGE("large", 1, 1, 2, 3);
+
+    /** The maximum number of rows of an entity. */
+    static final int MAX_ROWS = 24;
+
+    private static final String PADDING = "p".repeat(1_000);
 
     /** A row as plain numbers. Its value is the sum of the state. */
     record Row(long bucket, long number, String entityId, long sum) {}
@@ -37,15 +45,20 @@ enum CartView {
                 name,
                 version,
                 (id, state) -> rowsOf(id, state).stream()
-                        .map(row -> View.row(Key.of(row.bucket, row.number), new Entry(Kind.GET, row.sum, 0, 0, 0)))
+                        .map(row -> View.row(keyOf(row), new Entry(Kind.GET, row.sum, 0, 0, 0)))
                         .toList());
     }
 
     static List<CartView> of(Program program, Release release) {
         return Stream.of(values())
                 .filter(view -> program.has(view == FAILING ? Feature.FAILING_VIEW : Feature.VIEWS)
+                        && (view != LARGE || program.has(Feature.LARGE_STATE))
                         && view.releases.contains(release.version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW)))
                 .toList();
+    }
+
+    private Key keyOf(Row row) {
+        return this == LARGE ? Key.of(row.bucket, row.number, PADDING) : Key.of(row.bucket, row.number);
     }
 
     private List<Row> rowsOf(String entityId, State state) {
@@ -64,6 +77,10 @@ enum CartView {
                         .toList();
             case SUM, FAILING -> List.of(new Row(Math.floorMod(sum, 3), sum, entityId, sum));
             case NEGATED_SUM -> List.of(new Row(Math.floorMod(sum, 2), -sum, entityId, sum));
+            case LARGE ->
+                LongStream.range(0, MAX_ROWS)
+                        .mapToObj(i -> new Row(i % 3, i, entityId, sum))
+                        .toList();
             case EVEN -> items.size() % 2 == 0 ? List.of(new Row(1, 0, entityId, sum)) : List.of();
         };
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
+import org.uitto.entity.records.Sequence;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
 import org.uitto.laboratory.simulate.cluster.OperatorAction;
@@ -25,6 +26,9 @@ final class HostedTypes {
     /** It is hosted if {@link Cart} starts in the shared log. */
     final RecordType records;
 
+    /** It is hosted beside {@link #records}. */
+    private final SequenceChecker sequence;
+
     private final EntityCluster cluster;
     private final SeededRandom random;
     private final boolean hasSharedLog;
@@ -42,6 +46,7 @@ final class HostedTypes {
                 cluster, "Tally", true, release -> release.has(Edit.ADD_TYPE) && !release.has(Edit.REMOVE_TYPE));
         this.meter = new AddedType(cluster, "Meter", false, release -> release.has(Edit.ADD_SHARED_LOG));
         this.records = new RecordType(cluster);
+        this.sequence = new SequenceChecker(cluster);
         this.hasSharedLog = cluster.setup().sharing() != Sharing.NONE;
         this.lateChance = hasSharedLog && random.chance(0.5) ? 0.3 : 0;
     }
@@ -53,6 +58,8 @@ final class HostedTypes {
     SimulatedEntityType<?> on(EntityProcess process, EntityTypeKey<?> key) {
         if (key.equals(RecordType.KEY)) {
             return records.on(process.process());
+        } else if (key.name().equals(Sequence.TYPE_NAME)) {
+            return sequence.on(process.process());
         }
         return added().stream()
                 .filter(type -> type.key.name().equals(key.name()))
@@ -76,6 +83,7 @@ final class HostedTypes {
                         types.add(hasSharedLog ? random.below(types.size() + 1) : types.size(), type.on(process)));
         if (cluster.setup().isShared()) {
             types.add(random.below(types.size() + 1), records.on(process));
+            types.add(sequence.on(process));
         }
         for (SimulatedEntityType<?> type : types) {
             if (mayBeLate
@@ -126,6 +134,7 @@ final class HostedTypes {
                         "The entity type " + type.key.name() + " is unavailable", () -> type.increment(sender())));
         if (cluster.setup().isShared()) {
             var unused = records.get(RecordType.IDS.get(0));
+            cluster.retry("The sequence is unavailable", sequence::next);
         }
     }
 
@@ -146,6 +155,9 @@ final class HostedTypes {
     /** Returns false if the action could create a type outside the log, which is the only group that the operator looks after. */
     boolean prepare(OperatorAction next) {
         action = next;
+        if (next == OperatorAction.NEW_CLUSTER) {
+            sequence.onNewCluster();
+        }
         Release release = Release.of(cluster.commands().process().process().system());
         return !release.has(Edit.REMOVE_SHARED_LOG)
                 || (action != OperatorAction.NEW_CLUSTER

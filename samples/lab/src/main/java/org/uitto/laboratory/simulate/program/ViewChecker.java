@@ -111,7 +111,7 @@ final class ViewChecker {
     private Query generate(CartView view, Level level) {
         long bucket = random.chance(0.5) ? ANY_BUCKET : random.below(3);
         long bound = random.chance(0.6) ? Long.MIN_VALUE : random.below(bucket == ANY_BUCKET ? 3 : 50);
-        int pageSize = random.chance(0.5) ? ViewQuery.MAX_PAGE_ROWS : 1 + random.below(3);
+        int pageSize = random.chance(0.5) || view == CartView.LARGE ? ViewQuery.MAX_PAGE_ROWS : 1 + random.below(3);
         boolean isMerged = bucket != ANY_BUCKET && hasSixthVersion() && random.chance(0.5);
         return new Query(view, isMerged ? EVEN_BUCKETS : bucket, bound, random.chance(0.5), pageSize, level);
     }
@@ -227,7 +227,8 @@ final class ViewChecker {
         for (CartView view : CartView.of(program, Release.of(operator.process().system()))) {
             Set<String> broken = view == CartView.FAILING ? brokenIn(states) : Set.of();
             for (Query query : List.of(
-                    new Query(view, ANY_BUCKET, 0, false, 2, Level.LINEARIZABLE), generate(view, Level.LEASE))) {
+                    new Query(view, ANY_BUCKET, 0, false, view == CartView.LARGE ? 50 : 2, Level.LINEARIZABLE),
+                    generate(view, Level.LEASE))) {
                 List<Row> expected = states.entrySet().stream()
                         .filter(state -> !broken.contains(state.getKey()))
                         .flatMap(state -> query.rowsOf(state.getKey(), state.getValue()).stream())
@@ -305,12 +306,13 @@ final class ViewChecker {
             if (answer.sentNanos <= validFromNanos) {
                 continue;
             }
+            int maxRows = query.view == CartView.LARGE ? CartView.MAX_ROWS : 2;
             long minCount = 0;
             long maxCount = 0;
             for (String id : entityIds) {
                 long erasedNanos = erasures.getOrDefault(id, -1L);
                 if (erasedNanos >= 0 && (answer.sentNanos <= erasedNanos || query.level.compareTo(Level.LEASE) > 0)) {
-                    maxCount += 2; // Its states are unknown.
+                    maxCount += maxRows; // Its states are unknown.
                     continue;
                 }
                 boolean isSkipped = answer.result.skipped.contains(id);

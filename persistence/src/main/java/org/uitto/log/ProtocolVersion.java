@@ -30,7 +30,7 @@ public final class ProtocolVersion {
     /** Uitto 0.7: shared logs and transactions. */
     public static final int SEVENTH = 7;
 
-    /** Uitto 0.8: procedures. */
+    /** Uitto 0.8: a read index that a follower requests, procedures. */
     public static final int EIGHTH = 8;
 
     /** The latest version that this node supports. */

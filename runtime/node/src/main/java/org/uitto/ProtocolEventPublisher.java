@@ -162,11 +162,21 @@ final class ProtocolEventPublisher implements LocalReplicaRunner.Listener {
         }
 
         private Message message(Direction direction, NodeId peer, PeerMessage message) {
-            String type = message.getClass().getSimpleName();
+            String type = typeOf(message);
             int entryCount = message instanceof AppendEntries request ? entryCount(request) : 0;
             return new Message(
                     group, node, direction, peer, type, message.term(), entryCount, index(message), isRefusal(message));
         }
+    }
+
+    /** A round that a follower starts has its messages in the opposite order, so it gets names of its own. */
+    private static String typeOf(PeerMessage message) {
+        if (message instanceof PeerMessage.HeartbeatReply reply && reply.requestsReadIndex()) {
+            return "ReadIndex";
+        }
+        return message instanceof PeerMessage.Heartbeat heartbeat && heartbeat.hasReadIndex()
+                ? "ReadIndexReply"
+                : message.getClass().getSimpleName();
     }
 
     private static int entryCount(AppendEntries request) {

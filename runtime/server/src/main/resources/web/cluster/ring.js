@@ -18,7 +18,7 @@ export const svg = (name, attributes = {}, ...children) => {
 const kindOf = (type, refused, entries) => {
   if (refused) return 'refused';
   if (type.includes('Vote') || type === 'TimeoutNow') return 'vote';
-  if (type.startsWith('Heartbeat')) return 'heartbeat';
+  if (type.startsWith('Heartbeat') || type.startsWith('ReadIndex')) return 'heartbeat';
   if (entries > 0 || type === 'InstallSnapshot') return 'entries';
   return type === 'AppendEntriesReply' ? 'ack' : 'heartbeat';
 };

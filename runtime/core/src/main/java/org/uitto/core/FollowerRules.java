@@ -3,6 +3,7 @@ package org.uitto.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.core.Consequence.SnapshotNeeded;
 import org.uitto.core.PeerMessage.AppendEntries;
@@ -20,6 +21,7 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StoredSnapshot;
 
 /** The rules of a follower (paper §5.2, §5.3). */
@@ -185,17 +187,37 @@ public final class FollowerRules extends Rules<Follower> {
 
     @Override
     public Transition onHeartbeat(Heartbeat heartbeat) {
-        return Transition.to(afterContactFrom(heartbeat.from())
+        Transition following = Transition.to(afterContactFrom(heartbeat.from())
                         .withCommitIndex(Math.min(heartbeat.commitIndex(), commonWithLeader())))
-                .timer(ElectionTimer.RESTART)
-                .sendNow(
+                .timer(ElectionTimer.RESTART);
+        return heartbeat.hasReadIndex()
+                ? following
+                : following.sendNow(
                         heartbeat.from(),
                         new HeartbeatReply(state.term(), node.self(), heartbeat.round(), heartbeat.awaited()));
     }
 
+    /** Returns whether the leader can probably confirm a read index together with this node; see {@link ReadRules#readIndexFor}. */
+    public boolean mayRequestReadIndex() {
+        return node.configuration().version() >= ProtocolVersion.EIGHTH
+                && state.leader()
+                        .filter(leader -> node.configuration().isQuorum(Set.of(leader, node.self())))
+                        .isPresent();
+    }
+
+    /**
+     * Sends this node's term to the leader, for the reads that have arrived so far.
+     *
+     * @param round negative, and not used before by any incarnation of this node
+     */
+    public Transition requestReadIndex(long round) {
+        return Transition.to(state)
+                .sendNow(state.leader().orElseThrow(), new HeartbeatReply(state.term(), node.self(), round, true));
+    }
+
     /**
      * Returns the last index up to which this log is known to match the leader's. The leader caps the commit index of a
-     * heartbeat at its matchIndex for this node, but that may date from before this node's disk was rolled back. An
+     * periodic heartbeat at its matchIndex for this node, but that may date from before this node's disk was rolled back. An
      * entry of the leader's term came from the leader, as did all before it (paper §5.3, Log Matching); a log that ends
      * in an earlier term may end with entries that no other node has.
      */

@@ -30,6 +30,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
@@ -115,16 +116,26 @@ public final class LeaderRules extends Rules<Leader> {
     }
 
     private Heartbeat heartbeat(Leader leader, long matchIndex, boolean awaited) {
+        // A read on a follower must not wait for its acknowledgement and the next heartbeat. From protocol version 2
+        // on,
+        // a follower limits the commit index itself, to the entries that it has from this leader.
+        boolean isUncapped = awaited && node.configuration().version() >= ProtocolVersion.SECOND;
         return new Heartbeat(
                 leader.term(),
                 node.self(),
-                Math.min(leader.commitIndex(), matchIndex),
+                isUncapped ? leader.commitIndex() : Math.min(leader.commitIndex(), matchIndex),
                 leader.reads().started(),
                 awaited);
     }
 
     @Override
     public Transition onHeartbeatReply(HeartbeatReply reply) {
+        if (reply.requestsReadIndex()) { // It does not show that the follower receives anything, so it renews no
+            // contact.
+            long readIndex = new ReadRules(node, state, nowNanos).readIndexFor(reply.from());
+            return Transition.to(state)
+                    .sendNow(reply.from(), new Heartbeat(state.term(), node.self(), readIndex, reply.round(), true));
+        }
         Progress known = state.progress().get(reply.from());
         if (known == null) {
             return Transition.to(state);

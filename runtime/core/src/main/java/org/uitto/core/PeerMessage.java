@@ -222,6 +222,11 @@ public sealed interface PeerMessage {
      * @param awaited whether reads are waiting for the reply, in which case neither message may be delayed for batching
      */
     record Heartbeat(long term, NodeId from, long commitIndex, long round, boolean awaited) implements PeerMessage {
+        /** Returns whether this replies to a {@linkplain HeartbeatReply#requestsReadIndex request}. Its commit index is the read index, or 0 for a refusal. */
+        public boolean hasReadIndex() {
+            return round < 0;
+        }
+
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.onHeartbeat(this);
@@ -235,6 +240,14 @@ public sealed interface PeerMessage {
      * @param awaited as in the heartbeat
      */
     record HeartbeatReply(long term, NodeId from, long round, boolean awaited) implements PeerMessage {
+        /**
+         * Returns whether the follower has started this round itself, to get a read index. It acknowledges the leader's term
+         * before any heartbeat, which then follows as the reply. Such rounds are negative, and need protocol version 8.
+         */
+        public boolean requestsReadIndex() {
+            return round < 0;
+        }
+
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.onHeartbeatReply(this);

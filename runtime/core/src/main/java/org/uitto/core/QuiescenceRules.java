@@ -52,7 +52,8 @@ record QuiescenceRules(NodeView node, long nowNanos) {
      */
     boolean isLateReply(Leader leader, PeerMessage message) {
         return leader.quiescent()
-                && message instanceof HeartbeatReply
+                && message instanceof HeartbeatReply reply
+                && !reply.requestsReadIndex()
                 && message.term() == leader.term()
                 && leader.progressOf(message.from())
                         .filter(sender -> !membership(leader).isSilent(sender))

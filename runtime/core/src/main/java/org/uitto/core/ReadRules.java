@@ -2,6 +2,7 @@ package org.uitto.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.core.RoleState.ReadRounds;
 import org.uitto.core.RoleState.WaitingRead;
@@ -43,6 +44,20 @@ record ReadRules(NodeView node, Leader leader, long nowNanos) {
                         .lease()
                         .filter(since -> nowNanos - since < node.limits().leaseNanos())
                         .isPresent();
+    }
+
+    /**
+     * Returns the read index for a follower that has sent this leader's term after its reads began; 0 if they need a round.
+     *
+     * <p>Differs from the thesis: no round is sent. Neither node had a later term when the reads began, so if the two are
+     * a quorum, no later leader had been elected. That is all that a round shows.
+     */
+    long readIndexFor(NodeId follower) {
+        Progress progress = leader.progress().get(follower);
+        boolean counts = progress != null && new Membership(node, leader, nowNanos).counts(follower, progress);
+        boolean isQuorum = node.configuration().isQuorum(Set.of(node.self(), follower));
+        boolean knowsCommitIndex = leader.commitIndex() >= leader.noOpIndex();
+        return counts && isQuorum && knowsCommitIndex ? leader.commitIndex() : 0;
     }
 
     /** Determines which reads the followers' replies have confirmed. */

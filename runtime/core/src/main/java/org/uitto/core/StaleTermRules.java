@@ -68,7 +68,8 @@ record StaleTermRules(Rules<?> rules) implements PeerMessage.Handler<Transition>
 
     @Override
     public Transition onHeartbeat(Heartbeat heartbeat) {
-        return replyTo(heartbeat.from(), new HeartbeatReply(term(), self(), heartbeat.round(), heartbeat.awaited()));
+        long round = heartbeat.hasReadIndex() ? 0 : heartbeat.round();
+        return replyTo(heartbeat.from(), new HeartbeatReply(term(), self(), round, heartbeat.awaited()));
     }
 
     @Override

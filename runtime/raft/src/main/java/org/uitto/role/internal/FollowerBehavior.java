@@ -1,6 +1,8 @@
 package org.uitto.role.internal;
 
+import org.apache.pekko.actor.typed.Behavior;
 import org.uitto.core.FollowerRules;
+import org.uitto.core.PeerMessage;
 import org.uitto.core.RoleState;
 
 /**
@@ -16,5 +18,29 @@ final class FollowerBehavior extends NonLeaderBehavior<RoleState.Follower, Follo
     @Override
     FollowerRules rules() {
         return new FollowerRules(node.view(), state(), node.nowNanos());
+    }
+
+    /** The term also shows that the caller follows the history of this replica. */
+    @Override
+    Behavior<RaftInput> onRequestReadIndex(RaftInput.RequestReadIndex request) {
+        if (request.term() != state().term() || !rules().mayRequestReadIndex()) {
+            return super.onRequestReadIndex(request);
+        }
+        long round = node.readIndexRequests().add(node.storages().ownStart(), request.onReply());
+        return decide(rules -> rules.requestReadIndex(round));
+    }
+
+    @Override
+    Behavior<RaftInput> onPeerMessage(PeerMessage message) {
+        Behavior<RaftInput> next = super.onPeerMessage(message);
+        if (message instanceof PeerMessage.Heartbeat heartbeat && heartbeat.hasReadIndex()) {
+            node.readIndexRequests().onReply(heartbeat.round(), heartbeat.commitIndex());
+        }
+        return next;
+    }
+
+    @Override
+    void leaveRole() {
+        node.readIndexRequests().refuseAll();
     }
 }

@@ -30,6 +30,10 @@ final class Halted {
                     request.onReply().accept(new ChangeReply.NotLeader());
                     return Behaviors.same();
                 })
+                .onMessage(RaftInput.RequestReadIndex.class, request -> {
+                    request.onReply().accept(0);
+                    return Behaviors.same();
+                })
                 .onAnyMessage(ignored -> Behaviors.same())
                 .build();
     }

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -55,6 +56,14 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * @param term the term in which the proposer believes this node to be the leader
      */
     record Propose(long term, Payloads payloads) implements RaftInput {}
+
+    /**
+     * Asks a follower to get a read index from the leader of {@code term}, without a round of heartbeats. There is no reply if a message is lost.
+     *
+     * @param onReply receives an index that covers all entries that were committed before this request, or 0 if the caller must ask the
+     *     leader. It runs on the thread of the Raft actor
+     */
+    record RequestReadIndex(long term, LongConsumer onReply) implements RaftInput {}
 
     /**
      * Requests a confirmation that this node is still the leader of {@code term}. Ignored if it is not.

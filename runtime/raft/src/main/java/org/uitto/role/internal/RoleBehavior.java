@@ -106,6 +106,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                 .onMessage(LogChanged.class, this::onLog)
                 .onMessage(Propose.class, this::onPropose)
                 .onMessage(ConfirmReads.class, this::onConfirmReads)
+                .onMessage(RaftInput.RequestReadIndex.class, this::onRequestReadIndex)
                 .onMessage(
                         LeaderQuiescent.class,
                         quiescent -> decide(rules -> rules.onLeaderQuiescent(quiescent.leader())))
@@ -147,6 +148,16 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
 
     /** Handles reads that wait for a confirmation of leadership. */
     abstract Behavior<RaftInput> onConfirmReads(ConfirmReads confirm);
+
+    /** Refused: only a follower has a leader to ask. */
+    Behavior<RaftInput> onRequestReadIndex(RaftInput.RequestReadIndex request) {
+        return same(() -> request.onReply().accept(0));
+    }
+
+    /** Handles a message from a peer that has passed all checks of its sender. */
+    Behavior<RaftInput> onPeerMessage(PeerMessage message) {
+        return decide(rules -> rules.onMessage(message));
+    }
 
     /** Handles the proposer's acknowledgement of a leadership transfer. */
     abstract Behavior<RaftInput> onProposalsHeld(ProposalsHeld held);
@@ -203,7 +214,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         }
         boolean isDropped =
                 message instanceof PeerMessage.AppendEntries && node.snapshots().isLogFull();
-        return isDropped || isLateReply(message) ? this : decide(rules -> rules.onMessage(message));
+        return isDropped || isLateReply(message) ? this : onPeerMessage(message);
     }
 
     /** Handles a message that must not reach the rules. Only a recovery halts this node; any other group is reported. */

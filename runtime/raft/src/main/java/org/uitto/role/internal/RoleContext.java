@@ -50,6 +50,7 @@ final class RoleContext {
     private final NodeView view;
     private final RaftLogWriter writes;
     private final Outbox outbox;
+    private final ReadIndexRequests readIndexRequests = new ReadIndexRequests();
     private final SnapshotCoordinator snapshots;
     private final ElectionTimeout electionTimeout;
     private final PauseDetector pauseDetector;
@@ -196,6 +197,10 @@ final class RoleContext {
         transition.consequences().forEach(consequence -> consequence.accept(eventHandler));
         electionTimeout.apply(transition.timer());
         return transition.next();
+    }
+
+    ReadIndexRequests readIndexRequests() {
+        return readIndexRequests;
     }
 
     /** Drops the messages that wait for writes before the last one, which has made this node non-voting. */

@@ -102,6 +102,10 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      */
     record GetReadIndex(ActorRef<ProxyInput> proxy, long ticket) implements ReplicaInput {}
 
+    /** Asks a follower for the read index. Unless it is a quorum with the leader of {@code term}, it passes the request to {@code leader}. Local only. */
+    record GetReadIndexAsFollower(GetReadIndex request, long term, ActorRef<ReplicaInput> leader)
+            implements ReplicaInput {}
+
     /**
      * Consecutive reads of one proxy, for any replica.
      *

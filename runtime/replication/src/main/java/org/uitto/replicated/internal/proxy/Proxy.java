@@ -364,7 +364,7 @@ public final class Proxy extends AbstractBehavior<Object> {
             leaders.searchIfDue(now());
         }
         sendCommands();
-        reads.flush(leaders.leader().map(known -> setup.locator().at(known.contact())), now());
+        reads.flush(leaders.leader(), now());
         passOnOutcomes();
         scheduleTick();
         return this;

@@ -67,6 +67,9 @@ final class ReadQueue {
     private final List<SentReads> sent = new ArrayList<>();
     private int replica;
 
+    /** The address of the replica in this process, once it has replied to a read. Empty again after a ReadIndex request is overdue, because it may have stopped. */
+    private Optional<String> localReplica = Optional.empty();
+
     /** The replica that a refused read was last sent to. It has probably served that read, so the next one tries it first. */
     private String alternative = "";
 
@@ -145,10 +148,11 @@ final class ReadQueue {
     /**
      * Sends as many reads as possible.
      *
-     * @param leader the leader, if known
+     * @param known the leader, if known
      */
-    void flush(Optional<ActorRef<ReplicaInput>> leader, long nowNanos) {
-        leader.ifPresent(found -> requestIndex(found, nowNanos));
+    void flush(Optional<LeaderFinder.KnownLeader> known, long nowNanos) {
+        Optional<ActorRef<ReplicaInput>> leader = known.map(found -> locator.at(found.contact()));
+        leader.ifPresent(found -> requestIndex(known.get(), found, nowNanos));
         while (!ready.isEmpty() && hasCapacity()) {
             long minIndex = ready.firstKey();
             if (minIndex != ReadBatch.BY_LEASE) {
@@ -167,7 +171,7 @@ final class ReadQueue {
                 || sent.stream().filter(reads -> !reads.isSearch()).count() < settings.maxBatchesInFlight();
     }
 
-    private void requestIndex(ActorRef<ReplicaInput> leader, long nowNanos) {
+    private void requestIndex(LeaderFinder.KnownLeader known, ActorRef<ReplicaInput> leader, long nowNanos) {
         pendingRequest.filter(request -> !request.leader().equals(leader)).ifPresent(request -> {
             requeue(request);
             indexBackoff.reset(); // A new leader has not caused it.
@@ -176,7 +180,13 @@ final class ReadQueue {
             pendingRequest = Optional.of(new IndexRequest(nextTicket++, leader, nowNanos, needsIndex));
             needsIndex = new ArrayList<>();
             indexBackoff.attempted(nowNanos);
-            leader.tell(new GetReadIndex(returnAddress, pendingRequest.get().ticket()));
+            GetReadIndex request =
+                    new GetReadIndex(returnAddress, pendingRequest.get().ticket());
+            if (localReplica.isPresent() && !locator.isLocal(leader)) {
+                locator.ask(localReplica.get(), new ReplicaInput.GetReadIndexAsFollower(request, known.term(), leader));
+            } else {
+                leader.tell(request);
+            }
         }
     }
 
@@ -268,6 +278,14 @@ final class ReadQueue {
      * timeout.
      */
     Optional<PendingCommand> takeFor(CommandResult result) {
+        for (SentReads reads : sent) {
+            if (localReplica.isEmpty()
+                    && reads.batch().attempt() == result.attempt()
+                    && locator.own().equals(Optional.of(reads.contact()))
+                    && locator.isLocal(reads.replica())) {
+                localReplica = Optional.of(reads.contact());
+            }
+        }
         Optional<PendingCommand> latest = first(batch -> batch.take(result));
         return latest.isPresent() || result instanceof Failed
                 ? latest
@@ -359,6 +377,7 @@ final class ReadQueue {
         resumePaused();
         wasRequestOverdue = pendingRequest.isPresent() && indexBackoff.isDue(nowNanos);
         if (wasRequestOverdue) {
+            localReplica = Optional.empty();
             requeue(pendingRequest.orElseThrow());
         }
         List<SentReads> overdue = new ArrayList<>();

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -24,6 +25,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.protocol.DeadlockDetector;
+import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChunkingEnabled;
@@ -146,6 +148,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                 .onMessage(CommandBatch.class, handling(replica.leader::refuse))
                 .onMessage(OpenSession.class, handling(request -> replica.leader.sendLeaderInfo(request.proxy())))
                 .onMessage(GetReadIndex.class, handling(request -> replica.leader.sendLeaderInfo(request.proxy())))
+                .onMessage(ReplicaInput.GetReadIndexAsFollower.class, handling(this::onReadIndexAsFollower))
                 .onMessage(GetLeader.class, handling(replica.leader::onLeaderQuery))
                 .onMessage(GetEvents.class, handling(replica.events::request))
                 .onMessage(ReplicaInput.GetEntityEvents.class, handling(replica.events::request))
@@ -241,6 +244,22 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
         } else {
             replica.reads.refuse(batch);
             replica.leader.sendLeaderInfo(batch.proxy());
+        }
+    }
+
+    private void onReadIndexAsFollower(ReplicaInput.GetReadIndexAsFollower message) {
+        GetReadIndex request = message.request();
+        LongConsumer onReply = index -> {
+            if (index > 0) {
+                request.proxy().tell(new ProxyInput.ReadIndexReply(request.ticket(), index));
+            } else {
+                message.leader().tell(request);
+            }
+        };
+        if (servesReads()) {
+            replica.raft.tell(new RaftInput.RequestReadIndex(message.term(), onReply));
+        } else {
+            onReply.accept(0);
         }
     }
 

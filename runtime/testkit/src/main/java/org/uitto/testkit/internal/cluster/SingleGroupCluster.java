@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -116,6 +118,13 @@ public final class SingleGroupCluster extends SimulatedCluster {
         startProcess(
                 client,
                 process -> process.execute(() -> started.accept(process.raft().ref(Object.class, GROUP.value()))));
+    }
+
+    /** Passes the proxy of a node that has just started to {@code started}, in a later step, with a test of whether that process still runs. */
+    public void useProxyOf(NodeId node, BiConsumer<ActorRef<Object>, BooleanSupplier> started) {
+        processOf(node)
+                .ifPresent(process -> process.execute(
+                        () -> started.accept(process.raft().ref(Object.class, GROUP.value()), process::isAlive)));
     }
 
     /** Sends a message to the replica of {@code node}, if that is up. */

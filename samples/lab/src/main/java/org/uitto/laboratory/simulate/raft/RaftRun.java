@@ -65,6 +65,8 @@ public final class RaftRun {
     private final History<RegisterModel.Input, String> history;
     private final List<SimulatedClient> clients = new ArrayList<>();
     private boolean areClientsRunning = true;
+    private boolean readsOnNodes;
+    private int readerCount;
 
     /** The result of a run: a report or a finding. */
     private record Outcome(
@@ -169,8 +171,36 @@ public final class RaftRun {
         // The nodes may differ in this setting, and change it when they restart.
         cluster.settings()
                 .initialVersion(
-                        versions.chance(0.7) ? ProtocolVersion.PRESENT : 1 + versions.below(ProtocolVersion.PRESENT));
+                        versions.chance(readsOnNodes ? 0.97 : 0.7)
+                                ? ProtocolVersion.PRESENT
+                                : 1 + versions.below(ProtocolVersion.PRESENT));
         cluster.start(node, ReplicatedRegisters::new);
+        if (readsOnNodes) {
+            startReader(node);
+        }
+    }
+
+    /** The other clients have machines of their own, so they never ask a follower for the read index. */
+    private void startReader(NodeId node) {
+        String name = node + "-reader" + ++readerCount;
+        Workload first = swarm.workloads().get(0).apply(0);
+        // Long pauses let the group quiesce.
+        Workload reads = new Workload(
+                first.keys().subList(0, 1),
+                Workload.ONLY_READS,
+                first.maxPauseMillis() > 100 ? first.maxPauseMillis() : 10);
+        cluster.useProxyOf(
+                node,
+                (proxy, isAlive) -> new SimulatedClient(
+                                world,
+                                system.system(),
+                                name,
+                                proxy,
+                                history,
+                                generation -> reads,
+                                () -> areClientsRunning && isAlive.getAsBoolean())
+                        .readingByReadIndex()
+                        .next());
     }
 
     private RunPlan generatedPlan() {
@@ -198,6 +228,9 @@ public final class RaftRun {
 
     private Report execute(int operations) {
         world.trace().keepLast(200);
+        readsOnNodes = operations == 0
+                && bug == InjectedBug.NONE
+                && world.random("readers on nodes").chance(0.3);
         cluster.nodes().forEach(this::start);
         replicas.start();
         int number = 0;

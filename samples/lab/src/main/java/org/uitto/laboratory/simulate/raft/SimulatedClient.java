@@ -29,7 +29,10 @@ import org.uitto.testkit.internal.support.ValueFormatter;
 public final class SimulatedClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** A read chooses its consistency level by a random number; from this number on, it is a lease read. */
+    /** A read chooses its consistency level by a random number; below this one, it is sent like a write. */
+    private static final int BY_READ_INDEX = 5;
+
+    /** From this number on, it is a lease read. */
     private static final int BY_LEASE = 10;
 
     private final World world;
@@ -56,7 +59,9 @@ public final class SimulatedClient {
     private long sentAtNanos;
     private boolean isWaiting;
     private boolean hasReply;
-    private boolean onlyByLease;
+
+    /** The level of all reads; 0 for a random one. */
+    private int onlyLevel;
 
     /**
      * Creates a client.
@@ -86,7 +91,13 @@ public final class SimulatedClient {
 
     /** Makes the client use only lease reads, so that it learns of a new leader as late as possible. */
     public SimulatedClient readingByLease() {
-        onlyByLease = true;
+        onlyLevel = BY_LEASE;
+        return this;
+    }
+
+    /** Makes the client use only linearizable reads, which a follower in its process confirms together with the leader. */
+    public SimulatedClient readingByReadIndex() {
+        onlyLevel = BY_READ_INDEX;
         return this;
     }
 
@@ -135,8 +146,8 @@ public final class SimulatedClient {
         RegisterModel.Input input =
                 workload.nextInput(random, name, ++turnCount, key -> lastSeen.getOrDefault(key, RegisterModel.ABSENT));
         requestText = ValueFormatter.text(input);
-        int level = input instanceof RegisterModel.Get ? (onlyByLease ? BY_LEASE : levels.below(13)) : 0;
-        if (level < 5) {
+        int level = input instanceof RegisterModel.Get ? (onlyLevel > 0 ? onlyLevel : levels.below(13)) : 0;
+        if (level < BY_READ_INDEX) {
             return () -> ask(input, replyTo -> new ReplicatedRegisters.Execute(input, replyTo));
         } else if (level < 8) {
             return () -> ask(input, replyTo -> read(Consistency.linearizable(), input, replyTo));

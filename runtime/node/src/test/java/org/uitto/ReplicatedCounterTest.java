@@ -3,13 +3,16 @@ package org.uitto;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -18,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
@@ -78,6 +82,16 @@ class ReplicatedCounterTest {
             ActorSystem<Void> client = cluster.startClient("client");
             systems.add(client);
             ActorRef<Counter.Command> counter = Raft.get(client).ref(Counter.Command.class, "counter");
+            Set<NodeId> confirmedWithoutRound = ConcurrentHashMap.newKeySet();
+            systems.subList(0, 3)
+                    .forEach(system -> Raft.get(system).operations().tap(event -> {
+                        if (event instanceof ProtocolEvent.Message message
+                                && message.type().equals("ReadIndexReply")
+                                && message.direction() == ProtocolEvent.Direction.RECEIVED
+                                && message.index() > 0) {
+                            confirmedWithoutRound.add(message.node());
+                        }
+                    }));
 
             for (long value = 1; value <= 50; value++) {
                 ask(client, counter, replyTo -> new Counter.Increment(1, replyTo));
@@ -90,6 +104,7 @@ class ReplicatedCounterTest {
                             value, read(system, Consistency.local())); // The replica has applied what it just served.
                 }
             }
+            assertTrue(confirmedWithoutRound.size() >= 2, "Only on " + confirmedWithoutRound);
             ExecutionException failure = assertThrows(
                     ExecutionException.class,
                     () -> joined(Raft.get(client)

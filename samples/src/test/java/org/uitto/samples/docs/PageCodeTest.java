@@ -38,6 +38,7 @@ class PageCodeTest {
                     "samples",
                     "runtime/server",
                     "runtime/cli",
+                    "runtime/sql",
                     "runtime/rocksdb",
                     "samples/redis",
                     "samples/etcd",

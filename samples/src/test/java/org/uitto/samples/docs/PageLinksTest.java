@@ -89,6 +89,7 @@ class PageLinksTest {
                 "samples/src",
                 "runtime/server/src",
                 "runtime/cli/src",
+                "runtime/sql/src",
                 "samples/redis/src",
                 "samples/etcd/src",
                 "samples/examples/src",

@@ -359,6 +359,8 @@ public final class ProgramWorkload implements Workload {
         if (cluster.setup().isShared()) {
             RecordModel records = new RecordModel(transactions.calls, types.records.stream());
             records.checkFinalStates(types.records::get);
+            Map<String, RecordType.Item> streamed = types.records.streamed();
+            records.checkFinalStates(id -> Optional.ofNullable(streamed.get(id)));
             transactions.calls.forEach(new TransactionChecker(
                     program, cluster, history, stream, records, erasedNanos, undoneNanos)::check);
             if (cluster.checksLogs()) {

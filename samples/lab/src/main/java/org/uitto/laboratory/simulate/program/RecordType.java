@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.ClusterSharding;
@@ -18,7 +19,9 @@ import org.uitto.entity.SimulatedEntityType;
 import org.uitto.entity.View;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.entity.transactions.Writes;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
@@ -139,6 +142,26 @@ final class RecordType {
                 yield isAbsent;
             }
         };
+    }
+
+    /** Returns all records, from a held state. */
+    record StreamAll() implements Procedure<Map<String, Item>> {
+        @Override
+        public Map<String, Item> run(Transaction tx) {
+            return tx.stream(KEY)
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey, each -> each.getValue().spoil()));
+        }
+    }
+
+    /** Reads all records with a procedure that streams. */
+    Map<String, Item> streamed() {
+        return cluster.retry(
+                "A procedure that streams keeps failing",
+                () -> Transactions.simulated(
+                                cluster.commands().process().process().raft(), (future, limit) -> {})
+                        .withTimeout(TIMEOUT)
+                        .read(new StreamAll()));
     }
 
     /** Reads a record outside a transaction. */

@@ -3,6 +3,9 @@ package org.uitto.kryo.internal.io;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.KryoBufferUnderflowException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,10 @@ public sealed class GuardedInput extends Input permits ChunkedInput {
 
     private static final byte[] EMPTY = {};
     private static final int INITIAL_CHARS = 32;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+
+    /** The bits that are clear in eight bytes of ASCII. */
+    private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
 
     /** The position in the buffer at which the captured bytes start; negative if nothing is captured. */
     int captureStart = -1;
@@ -155,6 +162,9 @@ public sealed class GuardedInput extends Input permits ChunkedInput {
     /** Returns the length of the ASCII prefix of the next {@code charCount} bytes, which must be available. */
     private int asciiCount(int charCount) {
         int count = 0;
+        while (count <= charCount - Long.BYTES && ((long) LONGS.get(buffer, position + count) & HIGH_BITS) == 0) {
+            count += Long.BYTES;
+        }
         while (count < charCount && buffer[position + count] >= 0) {
             count++;
         }

@@ -33,6 +33,7 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.codec.SerializedEvent;
+import org.uitto.replicated.internal.copy.Immutability;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
@@ -155,13 +156,10 @@ final class EntityInvoker<Command> {
         }
         var reply = (PostCommitSideEffect.Reply<Object>) Inside.steps(effect).get(0);
         if (!Inside.events(effect).isEmpty()) {
-            return change(
-                    entities,
-                    id,
-                    found,
-                    message,
-                    guard.detached(Inside.events(effect).get(0)),
-                    reply);
+            Changed<?> changed = Inside.events(effect).get(0);
+            boolean isImmutable =
+                    changed.value().filter(Immutability::followsFromClass).isPresent();
+            return change(entities, id, found, message, isImmutable ? changed : guard.detached(changed), reply);
         }
         events.failures().onRemoved(id);
         List<Step> steps = List.of(Step.Reply.of(reply.replyTo(), () -> reply.messageFor(Done.getInstance())));

@@ -22,6 +22,7 @@ import org.uitto.replicated.internal.copy.ChangeDetector;
 import org.uitto.replicated.internal.copy.ChangeDetector.Change;
 import org.uitto.replicated.internal.copy.DeepCopy;
 import org.uitto.replicated.internal.copy.FieldLocation;
+import org.uitto.replicated.internal.copy.Immutability;
 import org.uitto.replicated.internal.copy.SharingAnalysis;
 import org.uitto.replicated.internal.copy.ViewOfPart;
 
@@ -159,7 +160,7 @@ public final class MutableStateCopier {
 
     /** Returns a private copy of a state of any class, or the state itself if it is immutable. */
     public Object copyOf(Object state) {
-        return forCall(state, DeclaredType.UNKNOWN, null);
+        return Immutability.followsFromClass(state) ? state : forCall(state, DeclaredType.UNKNOWN, null);
     }
 
     /** Like {@link #freeze}, for a value that no handler receives. */

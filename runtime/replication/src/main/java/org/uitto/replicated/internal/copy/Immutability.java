@@ -23,7 +23,19 @@ public final class Immutability {
     private static final Set<String> NODE_PACKAGES =
             Set.of("org.pcollections", "io.vavr.collection", "scala.collection.immutable");
 
+    private static final ClassValue<Boolean> IS_ALWAYS_IMMUTABLE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return DeclaredType.of(type).isImmutable();
+        }
+    };
+
     private Immutability() {}
+
+    /** Returns true if the class of {@code value} proves it deeply immutable, so that it need not be inspected. */
+    public static boolean followsFromClass(Object value) {
+        return IS_ALWAYS_IMMUTABLE.get(value.getClass());
+    }
 
     /** Returns true if {@code value} is certainly deeply immutable. */
     public static boolean isImmutable(Object value) {

@@ -10,6 +10,7 @@ import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.copy.DeepCopy;
+import org.uitto.replicated.internal.copy.Immutability;
 
 /**
  * Copies records, and serializes the result of a transaction like a reply, in the caller's process. The leader stores
@@ -33,6 +34,9 @@ public final class ResultCodec {
     /** Returns a value that no later change of {@code value} affects. An immutable one is not copied. */
     @SuppressWarnings("unchecked") // A copy has the same class.
     public <T> T copy(T value) {
+        if (Immutability.followsFromClass(value)) {
+            return value;
+        }
         DeepCopy copy = DeepCopy.detached(value, DeclaredType.UNKNOWN, any -> true);
         return copy.isComplete() ? (T) copy.value() : serializedCopy(value);
     }

@@ -120,7 +120,6 @@ final class TpccBenchmark implements Callable<Integer> {
             return CommandLine.ExitCode.USAGE;
         }
         Scale scale = new Scale(Collections.max(warehouseCounts), shrink);
-        Work largest = new Work(Mix.ALL, scale.warehouses());
         try (Closer running = Closer.create()) {
             TpccDatabases databases = options.omitsPostgresql ? null : running.register(new TpccDatabases(scale));
             for (TpccDatabases.Form form : TpccDatabases.Form.values()) {
@@ -137,9 +136,7 @@ final class TpccBenchmark implements Callable<Integer> {
             ServiceCluster cluster = running.register(new ServiceCluster(
                     "Uitto", OWN_CLASS_PATH, options.jvmOptions, TpccNode.class, "" + scale.warehouses(), "" + shrink));
             cluster.askFirst(TpccNode.LOAD);
-            long failedCount = options.warmUp(
-                    cluster,
-                    turn -> new Load(largest, Collections.max(inFlightCounts), forms.get(turn % forms.size())));
+            long failedCount = options.warmUp(cluster, this::warmUpLoad);
             for (int round = 0; round < options.roundCount; round++) {
                 for (Mix mix : mixes) {
                     for (int warehouses : mix == Mix.ALL ? warehouseCounts : List.of(scale.warehouses())) {
@@ -158,6 +155,15 @@ final class TpccBenchmark implements Callable<Integer> {
                     ? CommandLine.ExitCode.OK
                     : CommandLine.ExitCode.SOFTWARE;
         }
+    }
+
+    /** Every third turn has one of the mixes, so that the JIT compiler has seen each alone. */
+    private Load warmUpLoad(int turn) {
+        Mix mix = turn % 3 == 1 ? mixes.get(turn / 3 % mixes.size()) : Mix.ALL;
+        return new Load(
+                new Work(mix, Collections.max(warehouseCounts)),
+                Collections.max(inFlightCounts),
+                forms.get(turn % forms.size()));
     }
 
     private void takeTurns(ServiceCluster cluster, @Nullable TpccDatabases databases, Work work)

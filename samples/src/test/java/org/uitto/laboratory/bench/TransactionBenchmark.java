@@ -30,8 +30,10 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "TransactionBenchmark", mixinStandardHelpOptions = true, showDefaultValues = true)
 final class TransactionBenchmark implements Callable<Integer> {
-    /** PostgreSQL is also tried with a small pool, because many connections wait for the same rows. */
+    /** PostgreSQL is also tried with small pools, because many connections wait for the same rows. */
     private static final int POOL_CONNECTIONS = 12;
+
+    private static final int MIN_CONNECTIONS = 3;
 
     private record Load(int branchCount, int inFlight, Form form) implements ServiceCluster.Load {
         @Override
@@ -143,8 +145,8 @@ final class TransactionBenchmark implements Callable<Integer> {
             return;
         }
         List<Integer> connectionCounts = inFlightCounts.stream()
-                .flatMap(inFlight ->
-                        Stream.of(Math.min(inFlight, MAX_CONNECTIONS), Math.min(inFlight, POOL_CONNECTIONS)))
+                .flatMap(inFlight -> Stream.of(
+                        Math.min(inFlight, MAX_CONNECTIONS), Math.min(inFlight, POOL_CONNECTIONS), MIN_CONNECTIONS))
                 .distinct()
                 .sorted()
                 .toList();

@@ -41,7 +41,7 @@ final class RecordsBench implements Benchmark {
     private static final Duration TIMEOUT = Duration.ofHours(2);
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
     private static final long BASE_HEAP_MIB = 1024;
-    private static final long HEAP_BYTES_PER_RECORD = 1_000;
+    private static final long HEAP_BYTES_PER_RECORD = 1_500;
 
     /** Three nodes that start at once on a small machine would disturb each other's elections. */
     private static final String SETTINGS = """

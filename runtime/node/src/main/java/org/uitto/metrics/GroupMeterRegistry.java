@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.replica.BusyTimes;
+import org.uitto.replicated.internal.machine.BusyTimes;
 
 /**
  * The per-group meters of a node, or of a client for the groups that it has sent commands to. If there are more groups
@@ -88,7 +88,8 @@ final class GroupMeterRegistry {
         GroupId group = status.group().group();
         measured.put(
                 group.value(),
-                new GroupMeters(node.with(GROUP, group.value()), observer.of(group), busyTimes.nanosOf(group), status));
+                new GroupMeters(
+                        node.with(GROUP, group.value()), observer.of(group), busyTimes.nanosOf(group.value()), status));
         registerOverloadCounter(group.value());
     }
 

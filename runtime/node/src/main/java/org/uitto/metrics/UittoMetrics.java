@@ -14,8 +14,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.Operations;
 import org.uitto.Raft;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.machine.BusyTimes;
 import org.uitto.replicated.internal.part.TransactionCounters;
-import org.uitto.replicated.internal.replica.BusyTimes;
 
 /**
  * Publishes Uitto's metrics of an actor system as Micrometer meters: {@code UittoMetrics.bind(system, registry)}.

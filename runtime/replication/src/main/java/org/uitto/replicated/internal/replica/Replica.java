@@ -22,6 +22,7 @@ import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.BusyTimes;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.protocol.DeadlockDetector;
@@ -114,7 +115,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                 () -> replica.leader.node().equals(Optional.of(replica.setup.self())));
         Platform platform = Platform.of(getContext().getSystem());
         LongAdder busyNanos = BusyTimes.of(getContext().getSystem())
-                .nanosOf(replica.setup.consistencyCheck().group());
+                .nanosOf(replica.setup.consistencyCheck().group().value());
         return new Receive<>() {
             @Override
             public Behavior<ReplicaInput> receiveMessage(ReplicaInput message) throws Exception {

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.replica;
+package org.uitto.replicated.internal.machine;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.uitto.log.GroupId;
 
 /**
  * Sums, for each group, the time that its replica on this node has spent on its messages. A replica handles one
@@ -20,7 +19,7 @@ public final class BusyTimes implements Extension {
         }
     };
 
-    private final Map<GroupId, LongAdder> byGroup = new ConcurrentHashMap<>();
+    private final Map<String, LongAdder> byGroup = new ConcurrentHashMap<>();
 
     private BusyTimes() {}
 
@@ -29,7 +28,7 @@ public final class BusyTimes implements Extension {
     }
 
     /** Returns the sum of a group in nanoseconds, which continues when its replica restarts. */
-    public LongAdder nanosOf(GroupId group) {
+    public LongAdder nanosOf(String group) {
         return byGroup.computeIfAbsent(group, added -> new LongAdder());
     }
 }

@@ -29,6 +29,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
       <groupId>org.uitto</groupId>
       <artifactId>uitto-test-support</artifactId>
       <version>${project.version}</version>

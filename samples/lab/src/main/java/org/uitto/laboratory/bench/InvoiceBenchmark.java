@@ -64,10 +64,13 @@ public final class InvoiceBenchmark implements Callable<Integer> {
 
     record Visit(long number) implements KryoSerializable {}
 
-    record TotalDue() implements Procedure<BigDecimal> {
+    record Total(BigDecimal due) implements KryoSerializable {}
+
+    record TotalDue() implements Procedure<Total> {
         @Override
-        public BigDecimal run(Transaction tx) {
-            return tx.stream(INVOICE).map(each -> each.getValue().due()).reduce(BigDecimal.ZERO, BigDecimal::add);
+        public Total run(Transaction tx) {
+            return new Total(
+                    tx.stream(INVOICE).map(each -> each.getValue().due()).reduce(BigDecimal.ZERO, BigDecimal::add));
         }
     }
 
@@ -107,6 +110,7 @@ public final class InvoiceBenchmark implements Callable<Integer> {
 
     private final Recorder latencies = new Recorder(3);
     private final AtomicLong failureCount = new AtomicLong();
+    private volatile boolean isDone;
     private Path folder = Path.of("");
 
     /** Runs the benchmark; {@code --help} lists the options. */
@@ -231,7 +235,8 @@ public final class InvoiceBenchmark implements Callable<Integer> {
                             == due.compareTo(Transactions.of(client)
                                     .withTimeout(TIMEOUT)
                                     .blocking()
-                                    .read(new TotalDue())));
+                                    .read(new TotalDue())
+                                    .due()));
             time(
                     "uitto sql",
                     () -> unpaidCount
@@ -244,13 +249,15 @@ public final class InvoiceBenchmark implements Callable<Integer> {
                                     "--csv"));
             time("uitto export", () -> count == operate(Stream::count, "export", "Invoice"));
         }
+        isDone = true;
+        writer.join();
         System.out.println("Failed writes: " + failureCount.get());
     }
 
     /** A latency counts from the time at which its write was due. */
     private void write(Records<Visit> visits) {
         long startNanos = System.nanoTime();
-        for (long number = 0; ; number++) {
+        for (long number = 0; !isDone; number++) {
             long dueNanos = startNanos + number * 1_000_000_000L / rate;
             while (System.nanoTime() < dueNanos) {
                 LockSupport.parkNanos(dueNanos - System.nanoTime());

@@ -3,6 +3,7 @@ package org.uitto.entity;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.platform.Platform;
 
 /**
  * Identifies the entity for which a behavior is created.
@@ -31,6 +32,11 @@ public final class EntityContext<Command> {
     /** Returns the actor system of the node. */
     public ActorSystem<?> getSystem() {
         return actor.system();
+    }
+
+    /** Returns the node's wall-clock time in milliseconds since 1970, which a simulation controls. An event handler must not use it. */
+    public long currentTimeMillis() {
+        return Platform.of(actor.system()).currentTimeMillis();
     }
 
     /** The Scala name of {@link #getEntityTypeKey}. */

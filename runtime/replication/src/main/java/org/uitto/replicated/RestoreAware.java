@@ -14,7 +14,7 @@ public interface RestoreAware {
      * persist an event about them. The event handler must not.
      *
      * <p>Two restores of one backup have different ids, but do not know each other. A number that must not repeat therefore cannot be
-     * computed from their count: continue at the present time, as a {@code Sequence} does.
+     * computed from their count: continue at {@code EntityContext.currentTimeMillis}, as a {@code Sequence} does.
      */
     void onRestores(List<Integer> ids);
 }

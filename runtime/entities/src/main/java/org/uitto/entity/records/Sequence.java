@@ -11,7 +11,6 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.SequenceBehavior.Reserve;
-import org.uitto.platform.Platform;
 import org.uitto.replicated.InvalidArgumentException;
 
 /**
@@ -51,10 +50,7 @@ public final class Sequence {
 
     /** Returns the entity type that stores all sequences, for {@link ClusterSharding#init}. */
     public static Entity<?, ?> entity() {
-        return Entity.of(
-                KEY,
-                context -> new SequenceBehavior(
-                        () -> Platform.of(context.getSystem()).currentTimeMillis()));
+        return Entity.of(KEY, context -> new SequenceBehavior(context::currentTimeMillis));
     }
 
     /** Returns the sequence with a name of 1 to 1,000 characters. It starts at 1. */

@@ -36,6 +36,7 @@ import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReadToken;
+import org.uitto.replicated.internal.idempotency.ResultCodec;
 import org.uitto.replicated.internal.part.TransactionScope;
 
 /**
@@ -50,6 +51,7 @@ public final class ClusterSharding implements Extension {
     private static final int MAX_PAGE = 1_000;
 
     private final ActorSystem<?> system;
+    private final ResultCodec copies;
 
     /** The classes of each hosted entity type, by type name. */
     private final Map<String, List<Class<?>>> hosted = new ConcurrentHashMap<>();
@@ -81,6 +83,7 @@ public final class ClusterSharding implements Extension {
 
     private ClusterSharding(ActorSystem<?> system) {
         this.system = system;
+        this.copies = new ResultCodec(system);
         this.routers = key -> groups.computeIfAbsent(
                 key.name(), name -> new EntityTypeRouter(new EntityNode(system), key, EntityCommands::routingIdOf));
     }
@@ -201,6 +204,11 @@ public final class ClusterSharding implements Extension {
     /** Replaces the routers, in a simulation whose nodes share this actor system. */
     void routeWith(Function<EntityTypeKey<?>, EntityTypeRouter> simulated) {
         routers = simulated;
+    }
+
+    /** Returns a value for a command that no later change of {@code value} affects. An immutable one is not copied. */
+    public <T> T copyOf(T value) {
+        return copies.copy(value);
     }
 
     /**

@@ -7,9 +7,8 @@ import org.uitto.entity.records.RecordCommand.Current;
 import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Reply;
+import org.uitto.replicated.KeyedAttempt;
 import org.uitto.replicated.RequiresAllFields;
-import org.uitto.replicated.internal.idempotency.FencedAttempt;
-import org.uitto.replicated.internal.idempotency.KeyFences;
 
 /** The messages of an update with an idempotency key, in protocol version 7; see {@code docs/internals/mechanisms/idempotency.md}. */
 final class KeyedUpdate {
@@ -23,7 +22,7 @@ final class KeyedUpdate {
      *
      * @param isPut whether the absence of the record is no outcome, because the caller will create it
      */
-    record Lookup<T>(boolean isPut, ActorRef<Reply<T>> replyTo) implements RecordCommand<T>, FencedAttempt.Read {
+    record Lookup<T>(boolean isPut, ActorRef<Reply<T>> replyTo) implements RecordCommand<T>, KeyedAttempt.Read {
         @Override
         public Object standIn() {
             return new Get<T>(replyTo.unsafeUpcast());
@@ -43,7 +42,7 @@ final class KeyedUpdate {
             Optional<Long> digest,
             boolean isPut,
             ActorRef<Reply<T>> replyTo)
-            implements RecordCommand<T>, RequiresAllFields, FencedAttempt.Write {
+            implements RecordCommand<T>, RequiresAllFields, KeyedAttempt.Write {
         @Override
         public boolean mayLackRemovedFields() {
             return true;
@@ -62,7 +61,7 @@ final class KeyedUpdate {
         @Override
         public long mark() {
             int separator = version.indexOf(MARK_SEPARATOR);
-            return separator < 0 ? KeyFences.NO_MARK : Long.parseLong(version.substring(separator + 1), 16);
+            return separator < 0 ? 0 : Long.parseLong(version.substring(separator + 1), 16);
         }
 
         /** Returns the version of the record that the value was computed from. */
@@ -73,7 +72,7 @@ final class KeyedUpdate {
     }
 
     /** The key is still unused, and {@code reply} is not stored. */
-    record Pending<T>(Reply<T> reply) implements Reply<T>, FencedAttempt.Reply {
+    record Pending<T>(Reply<T> reply) implements Reply<T>, KeyedAttempt.Marked {
         @Override
         public Pending<T> withMark(long mark) {
             return new Pending<>(

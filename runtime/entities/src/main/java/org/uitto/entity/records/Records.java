@@ -29,7 +29,6 @@ import org.uitto.entity.records.RecordCommand.Create;
 import org.uitto.entity.records.RecordCommand.Delete;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.idempotency.ResultCodec;
 
 /**
  * Creates, reads, updates and deletes the records of a {@link RecordBehavior}, on any node or client. Each call is linearizable for each record.
@@ -50,7 +49,6 @@ public final class Records<T> {
     private final ActorSystem<?> system;
     final EntityTypeKey<RecordCommand<T>> typeKey;
     final Options options;
-    private final ResultCodec codec;
 
     /** The last of the pending updates of each record. */
     private final Map<String, CompletableFuture<Done>> lastUpdates;
@@ -59,12 +57,10 @@ public final class Records<T> {
             ActorSystem<?> system,
             EntityTypeKey<RecordCommand<T>> typeKey,
             Options options,
-            ResultCodec codec,
             Map<String, CompletableFuture<Done>> lastUpdates) {
         this.system = system;
         this.typeKey = typeKey;
         this.options = options;
-        this.codec = codec;
         this.lastUpdates = lastUpdates;
     }
 
@@ -79,7 +75,6 @@ public final class Records<T> {
                 system,
                 typeKey,
                 new Options(timeout, callbacks, Optional.empty(), Optional.empty()),
-                new ResultCodec(system),
                 new ConcurrentHashMap<>());
     }
 
@@ -118,12 +113,12 @@ public final class Records<T> {
     }
 
     private Records<T> with(Options changed) {
-        return new Records<>(system, typeKey, changed, codec, lastUpdates);
+        return new Records<>(system, typeKey, changed, lastUpdates);
     }
 
     /** Stores a new record. Returns false, and changes nothing, if the id already has one. */
     public CompletionStage<Boolean> create(String id, T value) {
-        T own = codec.copy(Objects.requireNonNull(value, "The record to create is null"));
+        T own = copyOf(Objects.requireNonNull(value, "The record to create is null"));
         requireNoTransaction();
         return run(call -> call.ask(refFor(id), "create", 0, replyTo -> new Create<>(own, replyTo)));
     }
@@ -181,8 +176,8 @@ public final class Records<T> {
      */
     public CompletionStage<Optional<T>> update(String id, UnaryOperator<T> change) {
         requireNoTransaction();
-        UnaryOperator<T> onCopies = stored -> codec.copy(Objects.requireNonNull(
-                change.apply(codec.copy(stored)),
+        UnaryOperator<T> onCopies = stored -> copyOf(Objects.requireNonNull(
+                change.apply(copyOf(stored)),
                 "The function of an update returned null. Use delete to remove a record"));
         return write(id, onCopies, Optional.empty(), stored -> stored);
     }
@@ -192,7 +187,7 @@ public final class Records<T> {
      * stored one. Like an update, it takes two round trips, and is rejected if it would lose a field that this process lacks.
      */
     public CompletionStage<Done> put(String id, T value) {
-        T own = codec.copy(Objects.requireNonNull(value, "The record to put is null"));
+        T own = copyOf(Objects.requireNonNull(value, "The record to put is null"));
         requireNoTransaction();
         return write(id, stored -> own, Optional.of(own), stored -> Done.done());
     }
@@ -229,6 +224,10 @@ public final class Records<T> {
                     "A write to the records of " + typeKey.name()
                             + " would bypass the transaction, and be repeated with each attempt. Use tx.create, tx.update, tx.put or tx.delete.");
         }
+    }
+
+    private T copyOf(T value) {
+        return ClusterSharding.get(system).copyOf(value);
     }
 
     private EntityRef<RecordCommand<T>> refFor(String id) {

@@ -152,10 +152,10 @@ final class KeyHandler {
 
         /** Returns the command to handle. */
         private Object passFence(Object message, Object key) {
-            if (message instanceof FencedAttempt.Read) {
+            if (message instanceof KeyedAttempt.Read) {
                 fences().raise(key);
             }
-            return message instanceof FencedAttempt.Write write && !fences().admits(key, write.mark())
+            return message instanceof KeyedAttempt.Write write && !fences().admits(key, write.mark())
                     ? write.asRead()
                     : message;
         }
@@ -198,7 +198,7 @@ final class KeyHandler {
             for (int i = 0; recorder != null && reply.length == 0 && i < steps.size(); i++) {
                 if (steps.get(i) instanceof Step.Reply step && recorder.isTargetOf(step)) {
                     if (!hasEffect && step.value() instanceof KeyedAttempt.Provisional) {
-                        Object marked = step.message() instanceof FencedAttempt.Reply own
+                        Object marked = step.message() instanceof KeyedAttempt.Marked own
                                 ? own.withMark(fences().mark())
                                 : step.message();
                         steps.set(i, new Step.Reply(recorder.original, marked));

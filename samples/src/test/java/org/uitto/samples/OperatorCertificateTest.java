@@ -56,6 +56,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityInspection;
 import org.uitto.entity.internal.rebuild.EntityExport;
+import org.uitto.entity.internal.scan.ScanMessage.Format;
 import org.uitto.internal.registry.Registry;
 import org.uitto.internal.registry.RegistryMessage;
 import org.uitto.internal.retirement.RetirementMessage;
@@ -372,6 +373,14 @@ class OperatorCertificateTest {
         assertTrue(joined(export.states().concat(export.events()).runWith(Sink.seq(), operator))
                 .toString()
                 .matches(".*Mill Road.*Mill Road.*"));
+        assertRefused(EntityInspection.scanOf(client, List.of(Customer.KEY))
+                .all(Format.ROWS)
+                .runWith(Sink.seq(), client));
+        assertTrue(joined(EntityInspection.scanOf(operator, List.of(Customer.KEY))
+                        .all(Format.ROWS)
+                        .runWith(Sink.seq(), operator))
+                .toString()
+                .contains("Mill Road"));
     }
 
     @Test

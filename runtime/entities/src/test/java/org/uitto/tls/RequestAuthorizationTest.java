@@ -41,8 +41,14 @@ class RequestAuthorizationTest {
             UniqueCommand.AllowRemoval UniqueCommand.Inspect
         """;
 
-    /** These need an operator's certificate only to remove messages. */
-    private static final String PARTLY_OPERATOR = "MessageCommand.ForgetPeer MessageCommand.RetryOrDiscard";
+    /**
+     * These need an operator's certificate only to remove messages, or to scan anything but records. {@code Opened} is
+     * a reply, with the secret that each {@code Fetch} needs.
+     */
+    private static final String PARTLY_OPERATOR = """
+        MessageCommand.ForgetPeer MessageCommand.RetryOrDiscard
+        ScanMessage.Fetch ScanMessage.Open ScanMessage.Opened
+        """;
 
     /** {@code GetReport} can also cause a restore point, as part of an erasure. Its reply has no data of the backup. */
     private static final String ANY_CERTIFICATE = """

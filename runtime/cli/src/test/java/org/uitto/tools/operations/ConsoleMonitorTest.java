@@ -18,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
 import org.uitto.backup.BackupStatus;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityMoves;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.Sequence;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.settings.NodeConfig;
@@ -38,21 +40,9 @@ class ConsoleMonitorTest {
     void anUnmountedBackupLocationIsAProblem(@TempDir Path folder) throws IOException {
         Path share = Files.createDirectory(folder.resolve("share"));
         Path mount = Files.createSymbolicLink(folder.resolve("mount"), share);
-        ActorSystem<Void> node = ActorSystem.create(
-                Behaviors.empty(),
-                "uitto",
-                NodeConfig.complete(ConfigFactory.load(ConfigFactory.parseMap(Map.of(
-                                "uitto.node",
-                                "a",
-                                "uitto.members.a",
-                                "127.0.0.1:" + PortAllocator.next(),
-                                "uitto.data-directory",
-                                folder.resolve("data").toString(),
-                                "uitto.backup.location",
-                                mount.resolve("shop").toString(),
-                                "uitto.backup.interval",
-                                "300 ms"))
-                        .withFallback(ConfigFactory.parseResources("uitto.conf")))));
+        ActorSystem<Void> node = start(
+                folder,
+                Map.of("uitto.backup.location", mount.resolve("shop").toString(), "uitto.backup.interval", "300 ms"));
         try {
             ClusterSharding.get(node).init(Sequence.entity());
             Raft raft = Raft.get(node);
@@ -71,6 +61,41 @@ class ConsoleMonitorTest {
             String status =
                     waitAtMost(TIMEOUT).until(() -> monitor.status().toString(), json -> json.contains(FINDING));
             assertTrue(status.contains("On node a: Wrong backup location: " + mount.resolve("shop")), status);
+        } finally {
+            ActorSystems.stop(node);
+        }
+    }
+
+    private static ActorSystem<Void> start(Path folder, Map<String, String> settings) {
+        return ActorSystem.create(
+                Behaviors.empty(),
+                "uitto",
+                NodeConfig.complete(ConfigFactory.load(ConfigFactory.parseMap(Map.of(
+                                "uitto.node",
+                                "a",
+                                "uitto.members.a",
+                                "127.0.0.1:" + PortAllocator.next(),
+                                "uitto.data-directory",
+                                folder.resolve("data").toString()))
+                        .withFallback(ConfigFactory.parseMap(settings))
+                        .withFallback(ConfigFactory.parseResources("uitto.conf")))));
+    }
+
+    @Test
+    void thePartThatATypeHasLeftIsShownAsFormer(@TempDir Path folder) {
+        ActorSystem<Void> node = start(folder, Map.of("uitto.entities.shared-log", "main"));
+        try {
+            ClusterSharding.get(node).init(Sequence.entity());
+            String type = Sequence.TYPE_NAME;
+            EntityMoves.of(node)
+                    .toOwnGroup(EntityTypeKey.create(Object.class, type), TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+
+            String status = new ConsoleMonitor(Raft.get(node), TIMEOUT).status().toString();
+
+            assertTrue(status.contains("\"name\":\"" + type + "\",\"is_former\":true"), status);
+            assertTrue(status.contains("\"type\":\"" + type + "\",\"is_former\":false"), status);
         } finally {
             ActorSystems.stop(node);
         }

@@ -95,7 +95,7 @@ class GettingStartedTest {
 
     @Tag("thorough")
     @Test
-    void oneNodeWithTwoLinesOfConfigurationKeepsItsBalance() throws IOException, InterruptedException {
+    void oneNodeWithTwoLinesOfConfigurationKeepsItsBalanceAndPays() throws IOException, InterruptedException {
         compile();
         assertEquals(
                 2,
@@ -112,6 +112,29 @@ class GettingStartedTest {
                 node.destroyForcibly().waitFor();
             }
         }
+
+        Process shop = start("shop", Map.of(), tutorial.freePortOption(), "com.example.Shop");
+        try {
+            awaitOrder(shop, "nothing 0", "Anna has bought nothing"); // The node is starting.
+            for (String reply : List.of("Anna has bought tea", "Refused")) {
+                shop.outputWriter(UTF_8).append("tea 150\n").flush();
+                waitAtMost(Duration.ofMinutes(2))
+                        .timeoutMessage(() -> read("shop"))
+                        .until(() -> read("shop").contains(reply));
+            }
+        } finally {
+            shop.destroyForcibly().waitFor();
+        }
+    }
+
+    private void awaitOrder(Process shop, String order, String reply) {
+        waitAtMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .timeoutMessage(() -> read("shop"))
+                .until(() -> {
+                    shop.outputWriter(UTF_8).append(order + "\n").flush();
+                    return read("shop").contains(reply);
+                });
     }
 
     /** The file of the deployment page replaces the tutorial's {@code application.conf}. */
@@ -176,7 +199,7 @@ class GettingStartedTest {
                 .map(Path::toString)
                 .filter(file -> file.endsWith(".java"))
                 .toList();
-        assertEquals(4, sources.size(), sources.toString());
+        assertEquals(5, sources.size(), sources.toString());
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         List<String> arguments = new ArrayList<>(List.of(
                 "--release",

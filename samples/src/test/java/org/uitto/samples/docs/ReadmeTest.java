@@ -1,6 +1,7 @@
 package org.uitto.samples.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,15 +22,22 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.View;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.records.Records;
+import org.uitto.entity.transactions.Pending;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.server.LoopbackPorts;
 
-/** Runs the command, the query and the transaction of README.md. */
+/** Runs the command, the query and the procedure of README.md. */
 @Tag("thorough")
 class ReadmeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -49,13 +58,27 @@ class ReadmeTest {
 
         @Override
         protected CommandHandler<Deposit, Deposited, Balance> commandHandler() {
-            return (balance, deposit) ->
-                    Effect().persist(new Deposited(deposit.cents())).thenReply(deposit.replyTo(), after -> after);
+            return (balance, deposit) -> balance.cents() + deposit.cents() < 0
+                    ? Effect().reply(deposit.replyTo(), balance)
+                    : Effect().persist(new Deposited(deposit.cents())).thenReply(deposit.replyTo(), after -> after);
         }
 
         @Override
         protected EventHandler<Balance, Deposited> eventHandler() {
             return (balance, deposited) -> new Balance(balance.cents() + deposited.cents());
+        }
+    }
+
+    record Order(String customer, long cents) implements KryoSerializable {
+        static final EntityTypeKey<RecordCommand<Order>> KEY = RecordBehavior.typeKey("Order");
+    }
+
+    record Buy(String orderId, Order order) implements Procedure<Pending<Wallet.Balance>> {
+        @Override
+        public Pending<Wallet.Balance> run(Transaction tx) {
+            tx.create(Order.KEY, orderId, order);
+            var wallet = tx.entityRefFor(Wallet.KEY, order.customer());
+            return tx.write(wallet, replyTo -> new Wallet.Deposit(-order.cents(), replyTo));
         }
     }
 
@@ -72,6 +95,7 @@ class ReadmeTest {
                     (id, balance) -> List.of(View.row(Key.of(balance.cents()), balance.cents())));
             ClusterSharding sharding = ClusterSharding.get(system);
             sharding.init(Entity.of(Wallet.KEY, context -> new Wallet()).withViews(byBalance));
+            sharding.init(Entity.of(Order.KEY, context -> new RecordBehavior<Order>(context) {}));
             // This deposit also waits for the node to start, which can take long on a busy machine.
             join(sharding.entityRefFor(Wallet.KEY, "bert")
                     .<Wallet.Balance>ask(replyTo -> new Wallet.Deposit(250, replyTo), TIMEOUT));
@@ -87,16 +111,14 @@ class ReadmeTest {
                             .map(row -> row.entityId() + " " + row.value())
                             .toList());
 
-            var anna = sharding.entityRefFor(Wallet.KEY, "anna");
-            var bert = sharding.entityRefFor(Wallet.KEY, "bert");
-            CompletionStage<Wallet.Balance> left = Transactions.of(system).submit(tx -> {
-                tx.write(bert, (ActorRef<Wallet.Balance> replyTo) -> new Wallet.Deposit(30, replyTo));
-                return tx.write(anna, replyTo -> new Wallet.Deposit(-30, replyTo));
-            });
-            assertEquals(new Wallet.Balance(70), join(left));
-            assertEquals(
-                    new Wallet.Balance(280),
-                    join(bert.<Wallet.Balance>ask(replyTo -> new Wallet.Deposit(0, replyTo), TIMEOUT)));
+            var orders = Records.of(system, Order.KEY).withTimeout(TIMEOUT).blocking();
+            assertEquals(Set.of(), orders.all().keySet()); // It also waits for the type to start.
+            var left = Transactions.of(system).call(new Buy("order-1", new Order("anna", 30)));
+            assertEquals(new Wallet.Balance(70), join(left).get());
+            assertThrows(
+                    ReplicationException.Refused.class,
+                    () -> Transactions.of(system).blocking().call(new Buy("order-2", new Order("anna", 71))));
+            assertEquals(Set.of("order-1"), orders.all().keySet());
         } finally {
             system.terminate();
             join(system.getWhenTerminated());

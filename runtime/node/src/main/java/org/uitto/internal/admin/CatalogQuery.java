@@ -19,10 +19,14 @@ import org.uitto.replicated.internal.shared.LogCommand;
 public final class CatalogQuery {
     private CatalogQuery() {}
 
-    /** Like {@link #read}, for the retired parts. */
-    public static CompletionStage<Optional<List<String>>> retiredParts(
+    /** The names of the parts that a log has, and of those that it has retired. */
+    public record Names(List<String> parts, List<String> retired) {}
+
+    /** Like {@link #read}, for callers outside the replication's internals. */
+    public static CompletionStage<Optional<Names>> names(
             ActorSystem<?> system, ActorRef<Object> proxy, Duration timeout) {
-        return read(system, proxy, timeout).thenApply(catalog -> catalog.map(LogCommand.PartNames::retired));
+        return read(system, proxy, timeout)
+                .thenApply(catalog -> catalog.map(found -> new Names(found.parts(), found.retired())));
     }
 
     /** Returns the parts as of a linearizable read; empty if {@code proxy} is that of an ordinary actor, which rejects the read. */

@@ -11,7 +11,6 @@ import org.uitto.balance.NodesStatus;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.internal.admin.CatalogQuery;
 import org.uitto.internal.admin.MoveChecks;
-import org.uitto.replicated.internal.shared.LogCommand;
 
 /** Makes sure that a move leaves a type with no fewer voters, and no fewer zones, than it has. */
 final class MoveVoters {
@@ -20,8 +19,8 @@ final class MoveVoters {
     private MoveVoters() {}
 
     /** Reads the catalog of a log; fails if the group is a single actor. */
-    static CompletionStage<LogCommand.PartNames> catalogOf(EntityNode node, String log) {
-        return CatalogQuery.read(node.system(), node.ref(log), TIMEOUT)
+    static CompletionStage<CatalogQuery.Names> catalogOf(EntityNode node, String log) {
+        return CatalogQuery.names(node.system(), node.ref(log), TIMEOUT)
                 .thenApply(catalog -> catalog.orElseThrow(
                         () -> new IllegalStateException(log + " is a single actor. Choose another name for the log")));
     }
@@ -78,7 +77,7 @@ final class MoveVoters {
 
     private static long zoneCount(NodesStatus status, Set<String> voters) {
         return status.nodes().stream()
-                .filter(each -> voters.contains(each.id().value()))
+                .filter(each -> voters.contains(String.valueOf(each.id())))
                 .flatMap(each -> each.zone().stream())
                 .distinct()
                 .count();

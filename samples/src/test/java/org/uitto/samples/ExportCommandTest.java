@@ -314,7 +314,7 @@ class ExportCommandTest {
         assertEquals(ids.stream().collect(Collectors.toMap(id -> id, id -> "12")), numbers);
 
         // The first group then has more than a client reads ahead.
-        write(ids.stream().filter(id -> KEY.sliceOf(id) < 100).toList(), "3".repeat(5_000));
+        write(ids.stream().filter(id -> KEY.sliceOf(id) < 100).toList(), "3".repeat(20_000));
         assertEquals(ids, sorted(column(run(this::stopLeader, "export", "Note"), "/id")));
 
         configureClient("8 s");

@@ -50,6 +50,8 @@ import org.uitto.replicated.internal.behavior.StateReplacement;
 import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
+import org.uitto.replicated.internal.codec.SerializedEvent;
+import org.uitto.replicated.internal.copy.Immutability;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyScope;
@@ -354,6 +356,8 @@ class ArchitectureTest {
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,
                             OverwriteCheck.class,
+                            SerializedEvent.class,
+                            Immutability.class,
                             CommandRouter.class,
                             ProxyInput.GetLocalToken.class,
                             ProxyInput.LocalToken.class,

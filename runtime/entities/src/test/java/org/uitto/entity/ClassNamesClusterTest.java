@@ -172,7 +172,8 @@ class ClassNamesClusterTest {
     void uittosLocalMessagesCannotBeRead() {
         KryoCodec codec = KryoCodec.get(cluster.startNode("a"));
 
-        // Records are built like an application, so their remote messages and their event have names.
+        // Records are built like an application, so their remote messages and their event have names. So has the
+        // message of a call.
         assertEquals(
                 List.of(
                         "KeyedUpdate$Commit",
@@ -188,7 +189,8 @@ class ClassNamesClusterTest {
                         "RecordCommand$Replace",
                         "RecordCommand$Replaced",
                         "SequenceBehavior$Reserve",
-                        "SequenceBehavior$Reserved"),
+                        "SequenceBehavior$Reserved",
+                        "org.uitto.entity.transactions.CallRequest"),
                 ClassPathIndex.subtypesOf(KryoSerializable.class, getClass().getClassLoader()).stream()
                         .filter(type -> !type.getProtectionDomain()
                                 .getCodeSource()

@@ -12,8 +12,10 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.idempotency.KeyTask;
 import org.uitto.replicated.internal.machine.ActorWithRows;
+import org.uitto.replicated.internal.machine.CallHandler;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.EntityAddressing.Address;
+import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.machine.StateMachine;
@@ -186,5 +188,15 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
     @Override
     public Constraints constraints(Object state) {
         return machine.constraints(unwrap(state));
+    }
+
+    @Override
+    public @Nullable Parts<Object> parts() {
+        return machine.parts();
+    }
+
+    @Override
+    public @Nullable CallHandler<Object> calls() {
+        return machine.calls();
     }
 }

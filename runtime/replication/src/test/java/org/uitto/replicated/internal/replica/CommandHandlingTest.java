@@ -18,6 +18,7 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -178,7 +179,8 @@ class CommandHandlingTest {
                             number,
                             1,
                             Failure.REJECTED,
-                            "Its handler failed: java.lang.IllegalArgumentException: as asked"),
+                            "Its handler failed: java.lang.IllegalArgumentException: as asked",
+                            ErrorCode.HANDLER_FAILED),
                     answers.get(0));
             assertEquals(
                     Failure.REJECTED,

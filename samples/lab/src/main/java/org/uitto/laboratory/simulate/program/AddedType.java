@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
@@ -117,10 +118,10 @@ final class AddedType {
     }
 
     /** Increments the counter in a transaction, and returns the check that follows its commit. */
-    Runnable increment(SimulatedProcess sender, Writes tx) {
+    Runnable increment(ActorSystem<?> system, Writes tx) {
         UnaryOperator<Total> check = nextIncrement();
         Pending<Total> reply =
-                tx.write(ClusterSharding.get(sender.system()).entityRefFor(key, ENTITY_ID), Increment::new);
+                tx.write(ClusterSharding.get(system).entityRefFor(key, ENTITY_ID), Increment::new);
         return () -> {
             var unused = check.apply(reply.get());
         };

@@ -43,7 +43,11 @@ enum Edit {
     OMIT_ANNOUNCEMENT,
     /** The settings have {@code uitto.entities.shared-log}. {@link SharedLogRollouts} draws it and its removal. */
     ADD_SHARED_LOG,
-    REMOVE_SHARED_LOG;
+    REMOVE_SHARED_LOG,
+    /** The procedure has other fields. {@link SharedLogRollouts} draws it, the next edit, and their reversals. */
+    CHANGE_PROCEDURE,
+    /** One procedure is removed, and another is added. */
+    REPLACE_PROCEDURE;
 
     /** Returns the edit that the previous release must have. */
     Optional<Edit> prerequisite() {
@@ -69,6 +73,7 @@ enum Edit {
             case RENAME_FIELD, RENAME_CONSTANT, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
             case REMOVE_IDS -> program.has(Feature.NO_IDS);
             case BUG, OMIT_ANNOUNCEMENT, DECLARE_NOT_MIGRATED, KEEP_VERSION, ADD_SHARED_LOG, REMOVE_SHARED_LOG -> false;
+            case CHANGE_PROCEDURE, REPLACE_PROCEDURE -> false;
             default -> true;
         };
     }

@@ -149,6 +149,7 @@ public final class ProgramWorkload implements Workload {
 
     @Override
     public void host(EntityProcess node) {
+        transactions.install(node.process().system());
         types.host(node, rollouts.mayServe(node));
     }
 

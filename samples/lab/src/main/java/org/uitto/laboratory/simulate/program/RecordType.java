@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.uitto.concurrent.internal.CompletionStageConverter;
-import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityContext;
 import org.uitto.entity.EntityEvent;
@@ -91,12 +90,12 @@ final class RecordType {
         return byProcess.computeIfAbsent(
                 process,
                 first -> new SimulatedEntityType<>(
-                        process.raft(), Entity.of(KEY, Behavior::new).withViews(viewOf(process))));
+                        process.raft(), Entity.of(KEY, Behavior::new).withViews(viewOf(Release.of(process.system())))));
     }
 
     /** Its version changes with those of the cart's views, so the leader may lack it during a rollout. */
-    private static View<Item, Item> viewOf(SimulatedProcess process) {
-        int version = Release.of(process.system()).version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW);
+    private static View<Item, Item> viewOf(Release release) {
+        int version = release.version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW);
         return View.of(KEY, "bucket", version, (id, item) -> List.of(View.row(Key.of(item.bucket(), id), item)));
     }
 
@@ -113,12 +112,10 @@ final class RecordType {
     }
 
     /** Performs a step of the transaction {@code writer}, and returns its result. */
-    static Object perform(SimulatedProcess caller, Transaction tx, long writer, Step step) {
+    static Object perform(Release release, Transaction tx, long writer, Step step) {
         return switch (step.method) {
             case LIST ->
-                spoil(tx.list(ClusterSharding.get(caller.system())
-                        .query(viewOf(caller))
-                        .prefix(step.bucket)));
+                spoil(tx.list(tx.query(viewOf(release)).prefix(step.bucket)));
             case ALL -> spoil(tx.all(KEY));
             case GET -> tx.get(KEY, step.id).map(Item::spoil);
             case PUT -> {

@@ -6,12 +6,16 @@ import java.util.ArrayList;
 import java.util.Currency;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.entity.transactions.Transaction;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.cluster.Sharing;
 import org.uitto.laboratory.simulate.program.Program.Feature;
@@ -51,6 +55,15 @@ public final class Release {
         Object message(Action action, ActorRef<StatusReply<View>> replyTo, String level);
     }
 
+    /** The code of the procedures in one release. */
+    interface ProcedureBody {
+        Object perform(Transaction tx, long id, int number);
+    }
+
+    /** Set when a process of this release starts or calls a procedure. */
+    @Nullable
+    ProcedureBody procedureBody;
+
     private final Program program;
     private final Set<Edit> edits;
     private final ClassLoader loader;
@@ -79,6 +92,8 @@ public final class Release {
                         version(Edit.REORDER_FIELDS),
                         "Level",
                         version(Edit.ADD_CONSTANT, Edit.RENAME_CONSTANT),
+                        "Call",
+                        version(Edit.CHANGE_PROCEDURE),
                         "Guard",
                         version(Edit.BUG)));
         try {
@@ -108,6 +123,34 @@ public final class Release {
 
     boolean has(Edit edit) {
         return edits.contains(edit);
+    }
+
+    boolean lacksClass(String name) {
+        return name.equals(VersionedState.Message.class.getName())
+                ? !has(Edit.ADD_CLASS)
+                : name.startsWith(VersionedProcedure.class.getName() + "$") && !name.equals(procedureName());
+    }
+
+    String procedureName() {
+        return (has(Edit.REPLACE_PROCEDURE) ? VersionedProcedure.Replacement.class : VersionedProcedure.Call1.class)
+                .getName();
+    }
+
+    @SuppressWarnings("unchecked") // See VersionedProcedure.
+    Procedure<Object> procedure(long id, int number) {
+        try {
+            return (Procedure<Object>) loader.loadClass(procedureName())
+                    .getConstructor(long.class, int.class)
+                    .newInstance(id, number);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("The procedure of release " + this + " cannot be loaded", e);
+        }
+    }
+
+    /** Runs a generated transaction with the code of the release that has loaded {@code procedure}. */
+    public static Object perform(Procedure<?> procedure, Transaction tx, long id, int number) {
+        Release release = ((ReleaseClassLoader) procedure.getClass().getClassLoader()).release();
+        return Objects.requireNonNull(release.procedureBody).perform(tx, id, number);
     }
 
     boolean namesSharedLog() {

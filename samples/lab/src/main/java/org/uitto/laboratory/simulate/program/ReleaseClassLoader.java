@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Loads {@link VersionedState} for one release. Two versions of a part swap their names, which have equal lengths, so that the class files stay valid. */
+/** Loads {@link VersionedState} and {@link VersionedProcedure} for one release. Two versions of a part swap their names, which have equal lengths, so that the class files stay valid. */
 final class ReleaseClassLoader extends ClassLoader {
-    private static final String STATE = VersionedState.class.getName();
-    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard|Pair|Level)([0-9])");
+    private static final String PREFIX = VersionedState.class.getPackageName() + ".Versioned";
+    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard|Pair|Level|Call)([0-9])");
 
     private final Map<String, Integer> versions;
     private final Release release;
@@ -31,12 +31,12 @@ final class ReleaseClassLoader extends ClassLoader {
 
     @Override
     protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        Class<?> known = name.startsWith(STATE) ? findLoadedClass(name) : super.loadClass(name, resolve);
+        Class<?> known = name.startsWith(PREFIX) ? findLoadedClass(name) : super.loadClass(name, resolve);
         if (known != null) {
             return known;
         }
         byte[] code = classFile(name.replace('.', '/') + ".class");
-        if (code == null || (name.equals(VersionedState.Message.class.getName()) && !release.has(Edit.ADD_CLASS))) {
+        if (code == null || release.lacksClass(name)) {
             throw new ClassNotFoundException(name);
         }
         return defineClass(name, code, 0, code.length, VersionedState.class.getProtectionDomain());
@@ -65,7 +65,7 @@ final class ReleaseClassLoader extends ClassLoader {
     /** Replicas compare their states only if their class files are equal, so these must differ between releases. */
     @Override
     public @Nullable InputStream getResourceAsStream(String name) {
-        byte[] code = name.startsWith(STATE.replace('.', '/')) ? classFile(name) : null;
+        byte[] code = name.startsWith(PREFIX.replace('.', '/')) ? classFile(name) : null;
         return code == null
                 ? super.getResourceAsStream(name)
                 : new SequenceInputStream(

@@ -147,6 +147,7 @@ final class Rollouts {
         if (plan == null || cluster.setup().sharing() == Sharing.LATER) {
             sharedLog.addEdits(next);
         }
+        sharedLog.editProcedures(next);
         if (next.contains(Edit.WIDEN_TO_LONG) && !before.contains(Edit.WIDEN_TO_LONG) && random.chance(0.3)) {
             cluster.count("RELEASE: SKIPPED");
             next.add(Edit.WIDEN_TO_BOXED);

@@ -14,11 +14,13 @@ final class SharedLogRollouts {
     private final EntityCluster cluster;
     private final HostedTypes types;
     private final SeededRandom random;
+    private final SeededRandom procedureRandom;
 
     SharedLogRollouts(EntityCluster cluster, HostedTypes types) {
         this.cluster = cluster;
         this.types = types;
         this.random = cluster.world().random("releases with a shared log");
+        this.procedureRandom = cluster.world().random("releases of procedures");
     }
 
     /** Adds and removes the setting and a type. A type is added only with the setting, because the operator looks after no further group. */
@@ -33,6 +35,16 @@ final class SharedLogRollouts {
         }
         if (!next.contains(Edit.REMOVE_SHARED_LOG) && random.chance(0.7)) {
             add(next, Edit.ADD_TYPE);
+        }
+    }
+
+    /** Changes or replaces the procedure, or reverses that. */
+    void editProcedures(Set<Edit> next) {
+        Edit edit = next.contains(Edit.REPLACE_PROCEDURE) || procedureRandom.chance(0.4)
+                ? Edit.REPLACE_PROCEDURE
+                : Edit.CHANGE_PROCEDURE;
+        if (cluster.setup().isShared() && !next.remove(edit)) {
+            add(next, edit);
         }
     }
 

@@ -44,7 +44,18 @@ final class TransactionCall {
     @Nullable
     Query query;
 
+    /** Whether it is a function for {@code run}, which may read, and not one for {@code submit}. */
     boolean isRun;
+
+    /** Whether that function is sent as a procedure instead. */
+    boolean isProcedure;
+
+    /** Whether one of its calls was forced to run in the caller. */
+    boolean isFallbackForced;
+
+    /** Whether it is a procedure that is passed to {@code read}. */
+    boolean isRead;
+
     boolean hasKey;
 
     /** Whether its function throws after its reads. */
@@ -73,6 +84,13 @@ final class TransactionCall {
         return results.size() + failures.size() < callCount;
     }
 
+    String form() {
+        if (isProcedure) {
+            return isFallbackForced ? "FALLBACK" : isRead ? "READ" : "CALL";
+        }
+        return isRun ? "RUN" : "SUBMIT";
+    }
+
     /** Returns whether each call was told that it has no effect, or the last one for all. */
     boolean isDenied() {
         if (isRefusedLast) {
@@ -93,7 +111,7 @@ final class TransactionCall {
 
     @Override
     public String toString() {
-        return (isRun ? "run " : "submit ") + id + (hasKey ? " with a key" : "") + (isDelayed ? ", delayed" : "")
+        return form() + " " + id + (hasKey ? " with a key" : "") + (isDelayed ? ", delayed" : "")
                 + ", sent at " + sentNanos / 1_000_000
                 + " ms, reads " + reads + ", query " + query + ", writes "
                 + writes.stream()

@@ -93,25 +93,26 @@ final class TransactionChecker {
             long logIndex = recordIndex != null ? recordIndex : logIndexOf(own.get(0));
             checkAtomicity(call, own, logIndex);
             checkReads(call, momentsBefore(call, own, logIndex), mayBeUndone);
-            cluster.count(call.isRun ? "TRANSACTION: RUN" : "TRANSACTION: SUBMIT");
+            count(call, call.form());
         } else if (!call.recordWrites.isEmpty()) {
             require(mayBeUndone || call.results.isEmpty(), "A confirmed transaction has no effect", call);
         } else if (call.writes.isEmpty() && !mayBeUndone && hasCheckedReads(call)) {
             checkReads(call, momentsDuring(call), false);
-            cluster.count("TRANSACTION: READ ONLY");
+            count(call, call.isRead ? "READ" : "READ ONLY");
         }
         if (call.isDelayed && call.isRefusedLast) {
-            cluster.count("TRANSACTION: DELAYED AND REFUSED");
+            count(call, "DELAYED AND REFUSED");
         }
-        if (call.observations.size() > call.callCount) {
+        if (!call.isProcedure && call.observations.size() > call.callCount) {
             cluster.count("TRANSACTION: CONFLICT");
         }
         for (Throwable failure : call.failures) {
-            cluster.count("TRANSACTION: "
-                    + (TransactionCall.isOutsideLog(failure)
-                            ? "OUTSIDE THE LOG"
-                            : failure.getClass().getSimpleName()));
+            count(call, TransactionCall.isOutsideLog(failure) ? "OUTSIDE THE LOG" : failure.getClass().getSimpleName());
         }
+    }
+
+    private void count(TransactionCall call, String outcome) {
+        cluster.count((call.isProcedure ? "PROCEDURE: " : "TRANSACTION: ") + outcome);
     }
 
     private static boolean hasCheckedReads(TransactionCall call) {
@@ -166,7 +167,7 @@ final class TransactionChecker {
         int group = groupOf(own.get(0));
         require(cluster.groupOf(group).equals(cluster.groupOf(0)), "A transaction took effect outside the log", call);
         if (group > 0) {
-            cluster.count("TRANSACTION: AFTER A MOVE");
+            count(call, "AFTER A MOVE");
         }
     }
 
@@ -239,15 +240,15 @@ final class TransactionChecker {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** The result names the attempt that counts. Without one, any attempt may have been committed. */
+    /** The result or the exception names the attempt that counts. Without one, any attempt may have been committed. */
     private void checkReads(TransactionCall call, List<Moment> moments, boolean mayBeUndone) {
         if (!call.isRun) {
             return;
         }
         List<Observation> candidates = !call.results.isEmpty() && !mayBeUndone
                 ? List.of(call.observations.get((Integer) call.results.get(0)))
-                : call.isAborting && call.callCount == 1
-                        ? List.of(call.observations.get(call.observations.size() - 1))
+                : call.isAborting && call.failures.get(0) instanceof TransactionRequests.Aborted aborted
+                        ? List.of(call.observations.get(aborted.observation))
                         : call.observations;
         List<Observation> withStates = candidates.stream()
                 .filter(seen -> moments.stream().anyMatch(moment -> hasStates(call, seen, moment)))
@@ -266,7 +267,7 @@ final class TransactionChecker {
                     call,
                     candidates,
                     moments.stream().map(moment -> rowsOf(query, moment.carts)).toList());
-            cluster.count("TRANSACTION: QUERY");
+            count(call, "QUERY");
         }
     }
 
@@ -310,7 +311,8 @@ final class TransactionChecker {
             return kinds.contains(Kind.REFUSE)
                     && kinds.indexOf(Kind.REFUSE) == Math.min(refused.step(), kinds.size() - 1);
         } else if (failure instanceof ReplicationException.Conflict) {
-            return call.isRun && !cluster.isFailureFree();
+            boolean mayFallBack = call.isFallbackForced || hasUpdates || program.has(Operation.UPGRADE);
+            return call.isRun && !cluster.isFailureFree() && (!call.isProcedure || mayFallBack);
         } else if (failure instanceof ReplicationException.DuplicateKey) {
             return kinds.contains(Kind.ADD) && program.has(Feature.UNIQUE);
         } else if (failure instanceof ReplicationException.OutboxFull) {

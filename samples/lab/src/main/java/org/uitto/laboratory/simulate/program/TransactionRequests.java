@@ -6,9 +6,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
@@ -16,6 +22,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.transactions.Pending;
+import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.entity.transactions.Writes;
@@ -34,6 +41,7 @@ import org.uitto.laboratory.simulate.program.Values.Command;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionScope;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SimulatedNetwork;
@@ -43,7 +51,10 @@ import org.uitto.testkit.internal.cluster.SimulatedProcess;
 /**
  * Sends generated transactions among the other commands, repeats those with keys, and records every outcome.
  *
- * <p>{@code run} blocks, and the world runs meanwhile on the same thread. So a second call starts and ends between two requests of the first, which is what a write skew needs.
+ * <p>Half of them are sent as procedures, whose code is the same function. A procedure carries only the id of its
+ * transaction, and notes what each run has read. Its result or its exception names the run that counts.
+ *
+ * <p>{@code run} and a fallback block, and the world runs meanwhile on the same thread. So a second call starts and ends between two requests of the first, which is what a write skew needs.
  */
 final class TransactionRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(12);
@@ -59,6 +70,13 @@ final class TransactionRequests {
     /** The exception of a function that gives up after its reads. */
     static final class Aborted extends RuntimeException {
         private static final long serialVersionUID = 1;
+
+        /** The number of the observation of that run; -1 for a function without reads. */
+        final int observation;
+
+        Aborted(int observation) {
+            this.observation = observation;
+        }
     }
 
     final List<TransactionCall> calls = new ArrayList<>();
@@ -71,11 +89,15 @@ final class TransactionRequests {
     private final SeededRandom random;
     private final SeededRandom recordRandom;
     private final SeededRandom delayRandom;
+    private final SeededRandom formRandom;
     private final double chance;
     private final Map<SimulatedProcess, Transactions> byProcess = new HashMap<>();
     private final List<SimulatedProcess> blocked = new ArrayList<>();
     private int scheduledCount;
     private int runCount;
+
+    /** It has its own bound, so that the calls before a rollout leave some for it. */
+    private int fallbackCount;
 
     TransactionRequests(Program program, EntityCluster cluster, ProgramRequests client, HostedTypes types) {
         this.program = program;
@@ -86,6 +108,7 @@ final class TransactionRequests {
         this.random = world.random("transactions");
         this.recordRandom = world.random("records");
         this.delayRandom = world.random("delayed calls");
+        this.formRandom = world.random("forms of transactions");
         this.chance = cluster.setup().isShared() ? Program.anyOf(random, 0.0, 0.15, 0.3, 0.6) : 0;
     }
 
@@ -95,15 +118,31 @@ final class TransactionRequests {
 
     void onCheck() {
         runCount = 0;
+        fallbackCount = 0;
+    }
+
+    /** Gives the procedures of a release their code. */
+    void install(ActorSystem<?> system) {
+        Release.of(system).procedureBody =
+                (tx, id, number) -> perform(system, calls.get((int) id), number, tx, new ArrayList<>());
     }
 
     /** May send a transaction, in a step of {@code sender}. */
     void send(EntityProcess sender) {
         if (!random.chance(chance)) {
-
             return;
-        } else if (random.chance(0.55) || runCount++ >= MAX_RUNS_PER_CHECK) {
-            submit(sender, generate(sender, false));
+        }
+        boolean isProcedure = formRandom.chance(0.5);
+        boolean isRun = random.chance(isProcedure ? 0.7 : 0.45);
+        boolean blocks = blocks(sender, isRun, isProcedure);
+        boolean mayFallBack = isProcedure && causeOfFallback(sender).isPresent();
+        if (!blocks || (mayFallBack ? fallbackCount++ : runCount++) >= MAX_RUNS_PER_CHECK) {
+            TransactionCall call = blocks ? generate(sender, false, false) : generate(sender, isRun, isProcedure);
+            call.isDelayed = call.hasKey
+                    && hasFences()
+                    && cluster.setup().clients().contains(sender.process().id())
+                    && delayRandom.chance(0.4);
+            start(sender, call);
             return;
         }
         // An actor must not block, and a fault could end a node in the middle of the call.
@@ -114,9 +153,27 @@ final class TransactionRequests {
                 random.below(3),
                 () -> world.node(caller.process().id()).execute(() -> {
                     if (mayBlock(caller)) {
-                        run(caller, generate(caller, true));
+                        run(caller, generate(caller, isRun, isProcedure));
                     }
                 }));
+    }
+
+    /** Draws whether a call blocks. A procedure does if it may fall back, and sometimes to force that. */
+    private boolean blocks(EntityProcess caller, boolean isRun, boolean isProcedure) {
+        return isProcedure ? formRandom.chance(0.2) || causeOfFallback(caller).isPresent() : isRun;
+    }
+
+    /** Returns why some node cannot run the procedure of {@code caller}; empty if all can. */
+    private Optional<String> causeOfFallback(EntityProcess caller) {
+        if (program.has(Operation.UPGRADE)) {
+            return Optional.of(Operation.UPGRADE.name());
+        }
+        Release own = Release.of(caller.process().system());
+        return Stream.of(Edit.REPLACE_PROCEDURE, Edit.CHANGE_PROCEDURE)
+                .filter(edit -> cluster.nodes().stream()
+                        .anyMatch(node -> Release.of(cluster.systemOf(node).system()).has(edit) != own.has(edit)))
+                .findFirst()
+                .map(Edit::name);
     }
 
     /** Lists records in a transaction of the operator, whose view the leader may lack at this step of a rollout. */
@@ -148,15 +205,11 @@ final class TransactionRequests {
         });
     }
 
-    private TransactionCall generate(EntityProcess sender, boolean isRun) {
+    private TransactionCall generate(EntityProcess sender, boolean isRun, boolean isProcedure) {
         TransactionCall call = new TransactionCall(calls.size(), world.nowNanos());
         call.isRun = isRun;
+        call.isProcedure = isProcedure;
         call.hasKey = client.usesKeys && random.chance(0.3);
-        call.isDelayed = call.hasKey
-                && !isRun
-                && hasFences()
-                && cluster.setup().clients().contains(sender.process().id())
-                && delayRandom.chance(0.4);
         if (isRun) {
             client.entityIds.stream().filter(id -> random.chance(0.6)).forEach(call.reads::add);
             List<CartView> views = CartView.of(
@@ -189,6 +242,11 @@ final class TransactionRequests {
         if (recordRandom.chance(isRun ? 0.7 : 0.2)) {
             addRecordSteps(call);
         }
+        boolean hasWrites = !call.writes.isEmpty() || !call.recordWrites.isEmpty();
+        if (isProcedure && !hasWrites && call.reads.isEmpty() && call.query == null) {
+            call.recordReads.add(anyStep(Method.GET)); // Without any type, it would block in its caller.
+        }
+        call.isRead = isProcedure && !hasWrites && !call.hasKey && formRandom.chance(0.6);
         calls.add(call);
         return call;
     }
@@ -237,6 +295,7 @@ final class TransactionRequests {
         Transactions all = byProcess.computeIfAbsent(
                 sender.process(),
                 process -> Transactions.simulated(process.raft(), this::block).withTimeout(TIMEOUT));
+        install(sender.process().system());
         call.callCount++;
         call.isRefusedLast = false;
         Transactions used = call.id % 3 == 0 ? all.in(Sharing.LOG) : all; // The only log, so the model is the same.
@@ -254,52 +313,75 @@ final class TransactionRequests {
         }
     }
 
-    private static EntityRef<Command> cart(EntityProcess sender, String id) {
-        return ClusterSharding.get(sender.process().system()).entityRefFor(Cart.KEY, id);
+    private static EntityRef<Command> cart(ActorSystem<?> system, Writes tx, String id) {
+        return tx instanceof Transaction full
+                ? full.entityRefFor(Cart.KEY, id)
+                : ClusterSharding.get(system).entityRefFor(Cart.KEY, id);
     }
 
     /** The replies to the writes of one run of a function. */
     private record Replies(List<Pending<StatusReply<View>>> ofCarts, List<Runnable> checksOfCounters) {}
 
-    private Replies write(EntityProcess sender, TransactionCall call, Writes tx) {
-        Release release = Release.of(sender.process().system());
+    /**
+     * Performs a transaction in any form, with the release of {@code system}.
+     *
+     * @param number the number of its earlier calls
+     * @param own receives the replies to the writes
+     * @return the number of the observation or, from a function for {@code submit}, the last reply
+     */
+    private Object perform(ActorSystem<?> system, TransactionCall call, int number, Writes tx, List<Replies> own) {
+        Release release = Release.of(system);
+        Observation seen = call.isRun ? observe(system, call, (Transaction) tx) : null;
         Replies replies = new Replies(new ArrayList<>(), new ArrayList<>());
+        own.add(0, replies);
         for (Request write : call.writes) {
             if (replies.ofCarts.size() == call.writes.size() - 1) {
-                call.counters.forEach(type -> replies.checksOfCounters.add(type.increment(sender.process(), tx)));
+                call.counters.forEach(type -> replies.checksOfCounters.add(type.increment(system, tx)));
             }
             replies.ofCarts.add(
-                    tx.write(cart(sender, write.entityId), replyTo -> release.fullCommand(write.action, replyTo)));
+                    tx.write(cart(system, tx, write.entityId), replyTo -> release.fullCommand(write.action, replyTo)));
         }
-        return replies;
+        if (seen == null) {
+            call.recordWrites.forEach(step -> RecordType.create(tx, call.id, step));
+        } else {
+            call.recordWrites.forEach(
+                    step -> seen.ofRecords().add(RecordType.perform(release, (Transaction) tx, call.id, step)));
+            call.observations.add(seen);
+        }
+        int observation = call.observations.size() - 1;
+        if (call.isAborting || (call.isDelayed && number == 1)) {
+            throw new Aborted(observation);
+        }
+        return seen == null ? replies.ofCarts.get(call.writes.size() - 1) : observation;
     }
 
-    private void submit(EntityProcess sender, TransactionCall call) {
+    /** Calls a transaction without blocking. */
+    private void start(EntityProcess sender, TransactionCall call) {
+        ActorSystem<?> system = sender.process().system();
         List<Replies> own = new ArrayList<>();
         int number = call.callCount;
-        boolean isAlone = !call.isInProgress();
-        CompletableFuture<StatusReply<View>> result = transactionsFor(sender, call)
-                .withTimeout(call.isDelayed && number == 0 ? TIMEOUT_OF_DELAYED : TIMEOUT)
-                .submit(tx -> {
-                    if (call.isDelayed && number == 0) {
-                        delayMessagesOf(sender, DELAY);
-                        later(DELAY.toMillis(), () -> delayMessagesOf(sender, Duration.ZERO));
-                    } else if (call.isDelayed && number == 1) {
-                        throw new Aborted();
-                    }
-                    own.add(write(sender, call, tx));
-                    call.recordWrites.forEach(step -> RecordType.create(tx, call.id, step));
-                    return own.get(0).ofCarts.get(call.writes.size() - 1);
-                })
-                .toCompletableFuture()
-                .copy();
-        var unused = result.whenComplete((reply, failure) -> world.after(0, () -> {
-            if (failure == null) {
-                call.writes.get(call.writes.size() - 1).replies.add(reply);
+        BiConsumer<@Nullable Object, @Nullable Throwable> onOutcome = outcomeHandler(call, own);
+        boolean isDelayed = call.isDelayed && number == 0;
+        Transactions transactions = transactionsFor(sender, call).withTimeout(isDelayed ? TIMEOUT_OF_DELAYED : TIMEOUT);
+        Runnable beforeCommit = () -> {
+            if (isDelayed) {
+                delayMessagesOf(sender, DELAY);
+                later(DELAY.toMillis(), () -> delayMessagesOf(sender, Duration.ZERO));
             }
-            call.isRefusedLast = isAlone && call.callCount == number + 1 && isRefusal(failure) && hasFences();
-            onOutcome(call, own, reply, failure);
-        }));
+        };
+        CompletionStage<?> sent;
+        if (call.isProcedure) {
+            beforeCommit.run();
+            Procedure<Object> procedure = Release.of(system).procedure(call.id, number);
+            sent = call.isRead ? transactions.read(procedure) : transactions.call(procedure);
+        } else {
+            sent = transactions.submit(tx -> {
+                beforeCommit.run();
+                return (Pending<?>) perform(system, call, number, tx, own);
+            });
+        }
+        CompletableFuture<?> result = sent.toCompletableFuture().copy();
+        var unused = result.whenComplete((reply, failure) -> world.after(0, () -> onOutcome.accept(reply, failure)));
         world.node(sender.process().id())
                 .onDeath(() -> result.completeExceptionally(new TimeoutException("The sender has stopped")));
         if (call.hasKey && call.callCount == 1 && !call.isDelayed && random.chance(0.3)) {
@@ -321,58 +403,86 @@ final class TransactionRequests {
                 || cause instanceof ReplicationException.DuplicateKey;
     }
 
+    /** Calls a transaction, and blocks. */
     private void run(EntityProcess caller, TransactionCall call) {
         List<Replies> own = new ArrayList<>();
+        int number = call.callCount;
+        BiConsumer<@Nullable Object, @Nullable Throwable> onOutcome = outcomeHandler(call, own);
+        Transactions transactions = transactionsFor(caller, call);
         blocked.add(caller.process());
         try {
-            Integer result = transactionsFor(caller, call).run(tx -> {
-                Observation seen = observe(caller, call, tx);
-                own.clear();
-                own.add(write(caller, call, tx));
-                call.recordWrites.forEach(
-                        step -> seen.ofRecords().add(RecordType.perform(caller.process(), tx, call.id, step)));
-                call.observations.add(seen);
-                if (call.isAborting) {
-                    throw new Aborted();
-                }
-                return call.observations.size() - 1;
-            });
-            onOutcome(call, own, result, null);
+            Object result = call.isProcedure
+                    ? runProcedure(caller, call, number, transactions)
+                    : transactions.run(tx -> perform(caller.process().system(), call, number, tx, own));
+            onOutcome.accept(result, null);
         } catch (RuntimeException e) {
-            onOutcome(call, own, null, e);
+            onOutcome.accept(null, e);
         } finally {
             blocked.remove(caller.process());
         }
     }
 
-    private Observation observe(EntityProcess caller, TransactionCall call, Transaction tx) {
+    private Object runProcedure(EntityProcess caller, TransactionCall call, int number, Transactions transactions) {
         Release release = Release.of(caller.process().system());
+        Procedure<Object> procedure = release.procedure(call.id, number);
+        Optional<String> cause = causeOfFallback(caller);
+        if (cause.isEmpty()) {
+            call.isFallbackForced = true;
+            call.isRead = false;
+            return transactions.callAsFallback(procedure);
+        }
+        LongAdder fallbacks = TransactionCounters.of(caller.process().system())
+                .ofProcedure(release.procedureName())
+                .fallbacks();
+        long before = fallbacks.sum();
+        Object result = call.isRead
+                ? transactions.blocking().read(procedure)
+                : transactions.blocking().call(procedure);
+        if (fallbacks.sum() > before) {
+            cluster.count("PROCEDURE: FALLBACK FOR " + cause.get());
+        }
+        return result;
+    }
+
+    private Observation observe(ActorSystem<?> system, TransactionCall call, Transaction tx) {
+        Release release = Release.of(system);
         Query query = call.query;
         List<Row> rows = query == null
                 ? List.of()
-                : tx.rows(caller.entities().query(query.view().view).prefix(query.bucket()), query.limit()).stream()
+                : tx.rows(tx.query(query.view().view).prefix(query.bucket()), query.limit()).stream()
                         .map(ViewChecker::rowOf)
                         .toList();
         List<Object> ofRecords = new ArrayList<>();
-        call.recordReads.forEach(step -> ofRecords.add(RecordType.perform(caller.process(), tx, call.id, step)));
+        call.recordReads.forEach(step -> ofRecords.add(RecordType.perform(release, tx, call.id, step)));
         Map<String, View> states = new TreeMap<>();
         for (String id : call.reads) {
-            if (random.chance(0.5)) {
+            if (!call.isProcedure && random.chance(0.5)) {
                 cluster.clients().burstSoon(1);
             }
             states.put(
                     id,
                     tx.<Command, StatusReply<View>>read(
-                                    cart(caller, id), replyTo -> release.fullCommand(Action.of(Kind.GET, 0), replyTo))
+                                    cart(system, tx, id), replyTo -> release.fullCommand(Action.of(Kind.GET, 0), replyTo))
                             .getValue());
         }
-        if (random.chance(0.3) && call.observations.size() < 3) { // Gives other writers time.
+        if (!call.isProcedure && random.chance(0.3) && call.observations.size() < 3) { // Gives other writers time.
             cluster.clients().burstSoon(2);
             block(new CompletableFuture<>(), Duration.ofMillis(random.between(1, 30)));
         }
         return new Observation(states, rows, ofRecords);
     }
 
+    /** Returns the receiver of the outcome of the call that is about to start. */
+    private BiConsumer<@Nullable Object, @Nullable Throwable> outcomeHandler(TransactionCall call, List<Replies> own) {
+        int number = call.callCount;
+        boolean isAlone = !call.isInProgress();
+        return (result, failure) -> {
+            call.isRefusedLast = isAlone && call.callCount == number + 1 && isRefusal(failure) && hasFences();
+            onOutcome(call, own, result instanceof Pending<?> reply ? reply.get() : result, failure);
+        };
+    }
+
+    @SuppressWarnings("unchecked") // The last write is for a cart.
     private void onOutcome(
             TransactionCall call, List<Replies> own, @Nullable Object result, @Nullable Throwable failure) {
         call.endedNanos = world.nowNanos();
@@ -382,7 +492,10 @@ final class TransactionRequests {
         } else {
             call.results.add(Objects.requireNonNull(result));
             call.writes.forEach(write -> write.repliedNanos = Math.min(write.repliedNanos, world.nowNanos()));
-            if (!call.hasKey) { // A repeat has only the result.
+            if (!call.isRun) {
+                call.writes.get(call.writes.size() - 1).replies.add((StatusReply<View>) result);
+            }
+            if (!call.hasKey && !call.isProcedure) { // A repeat and a procedure have only the result.
                 for (int i = 0; i < call.writes.size(); i++) {
                     call.writes.get(i).replies.add(own.get(0).ofCarts.get(i).get());
                 }
@@ -403,8 +516,8 @@ final class TransactionRequests {
         later(delayMillis, () -> {
             EntityProcess caller = cluster.commands().process();
             world.node(caller.process().id()).execute(() -> {
-                if (!call.isRun) {
-                    submit(caller, call);
+                if (!blocks(caller, call.isRun, call.isProcedure)) {
+                    start(caller, call);
                 } else if (mayBlock(caller)) {
                     run(caller, call);
                 }

@@ -98,9 +98,9 @@ public final class ProgramWorkload implements Workload {
         this.unique = new UniqueChecker(program, cluster);
         this.types = new HostedTypes(cluster);
         this.transactions = new TransactionRequests(program, cluster, client, types);
-        this.rollouts = new Rollouts(program, cluster, random, plan, types, () -> {
+        this.rollouts = new Rollouts(program, cluster, random, plan, types, hasMixedViews -> {
             if (!hasForeignNodes) {
-                transactions.listRecords();
+                transactions.onRolloutStep(hasMixedViews);
             }
         });
         Stream.concat(Stream.of(program.style(), program.state()), program.features().stream())

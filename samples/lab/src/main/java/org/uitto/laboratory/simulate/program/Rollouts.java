@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,8 +47,8 @@ final class Rollouts {
     private final HostedTypes types;
     private final SharedLogRollouts sharedLog;
 
-    /** Runs after each step of a rollout that leaves the nodes with different views. */
-    private final Runnable onMixedViews;
+    /** Runs after each step of a rollout in a shared log, and is told whether the nodes have different views. */
+    private final Consumer<Boolean> onStep;
 
     private final Program program;
     private final EntityCluster cluster;
@@ -64,8 +65,8 @@ final class Rollouts {
             SeededRandom random,
             @Nullable ReleasePlan plan,
             HostedTypes types,
-            Runnable onMixedViews) {
-        this.onMixedViews = onMixedViews;
+            Consumer<Boolean> onStep) {
+        this.onStep = onStep;
         this.plan = plan;
         this.program = program;
         this.cluster = cluster;
@@ -383,8 +384,8 @@ final class Rollouts {
                 if (!awaitReady(machine, release, mayBeRefused)) {
                     return false;
                 }
-                if (cluster.setup().isShared() && hasMixedViews()) {
-                    onMixedViews.run();
+                if (cluster.setup().isShared()) {
+                    onStep.accept(hasMixedViews());
                     cluster.world().runFor(Duration.ofMillis(100));
                 }
                 for (int i = 0; i < 3 && plan == ReleasePlan.DIRECT_REMOVAL; i++) {

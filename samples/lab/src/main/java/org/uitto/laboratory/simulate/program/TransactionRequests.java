@@ -176,17 +176,20 @@ final class TransactionRequests {
                 .map(Edit::name);
     }
 
-    /** Lists records in a transaction of the operator, whose view the leader may lack at this step of a rollout. */
-    void listRecords() {
+    /** Sends transactions of the operator, whose view or procedure the leader may lack at this step of a rollout. */
+    void onRolloutStep(boolean hasMixedViews) {
         later(0, () -> {
             EntityProcess caller = cluster.commands().process();
             world.node(caller.process().id()).execute(() -> {
-                if (mayBlock(caller)) {
+                if (hasMixedViews && mayBlock(caller)) {
                     TransactionCall call = new TransactionCall(calls.size(), world.nowNanos());
                     call.isRun = true;
                     call.recordReads.add(anyStep(Method.LIST));
                     calls.add(call);
                     run(caller, call);
+                }
+                if (chance > 0 && mayBlock(caller)) {
+                    run(caller, generate(caller, true, true));
                 }
             });
         });

@@ -89,11 +89,27 @@ class SharedLogSimulationTest {
                 "TRANSACTION: QUERY",
                 "TRANSACTION: CONFLICT",
                 "TRANSACTION: Refused",
+                "PROCEDURE: CALL",
+                "PROCEDURE: READ",
+                "PROCEDURE: FALLBACK",
+                "PROCEDURE: QUERY",
+                "PROCEDURE: Aborted",
+                "PROCEDURE: Refused",
+                "PROCEDURE: DELAYED AND REFUSED",
                 "RECORD: LIST",
                 "RECORD: ALL",
                 "RECORD: UPDATE",
                 "RECORD: DELETE",
                 "RECORD: CREATE");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aCallerRunsTheProceduresThatItsLeaderLacksOrHasWithOtherFields() {
+        assertChoices(
+                run(ClusterPreset.SHARED_RELEASES, 2, 7),
+                "PROCEDURE: FALLBACK FOR CHANGE_PROCEDURE",
+                "PROCEDURE: FALLBACK FOR REPLACE_PROCEDURE");
     }
 
     @Tag("long")

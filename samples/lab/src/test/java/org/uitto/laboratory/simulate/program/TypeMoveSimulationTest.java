@@ -53,6 +53,8 @@ class TypeMoveSimulationTest {
                         "MOVE TYPE: FAULT IN CUTTING",
                         "TRANSACTION: AFTER A MOVE",
                         "TRANSACTION: OUTSIDE THE LOG",
+                        "PROCEDURE: AFTER A MOVE",
+                        "PROCEDURE: OUTSIDE THE LOG",
                         "RESTORE",
                         "ERASE"));
     }

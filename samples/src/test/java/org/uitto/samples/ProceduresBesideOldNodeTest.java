@@ -46,9 +46,11 @@ class ProceduresBesideOldNodeTest {
     void callsKeysExceptionsAndReadsFallBack(@TempDir Path folder) throws Exception {
         String seventh = ReleasedJar.path(7);
         int port = PortAllocator.next();
-        String settings = PaymentNode.settings(port) + """
+        String settings = PaymentNode.settings(port)
+                + """
                 uitto { node = a, members.a = "127.0.0.1:%s", data-directory = %s, entities.shared-log = main }
-                """.formatted(port, ConfigUtil.quoteString(folder.resolve("data").toString()));
+                """.formatted(
+                        port, ConfigUtil.quoteString(folder.resolve("data").toString()));
         ActorSystem<Void> client =
                 PaymentNode.start(PaymentNode.settings(0) + "uitto.contact-points = [\"127.0.0.1:" + port + "\"]");
         try (PaymentProcess old = new PaymentProcess(folder, seventh, settings, "1")) {

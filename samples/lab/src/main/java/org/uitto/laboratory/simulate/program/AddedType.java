@@ -120,8 +120,7 @@ final class AddedType {
     /** Increments the counter in a transaction, and returns the check that follows its commit. */
     Runnable increment(ActorSystem<?> system, Writes tx) {
         UnaryOperator<Total> check = nextIncrement();
-        Pending<Total> reply =
-                tx.write(ClusterSharding.get(system).entityRefFor(key, ENTITY_ID), Increment::new);
+        Pending<Total> reply = tx.write(ClusterSharding.get(system).entityRefFor(key, ENTITY_ID), Increment::new);
         return () -> {
             var unused = check.apply(reply.get());
         };

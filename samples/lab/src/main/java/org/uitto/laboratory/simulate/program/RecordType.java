@@ -114,8 +114,7 @@ final class RecordType {
     /** Performs a step of the transaction {@code writer}, and returns its result. */
     static Object perform(Release release, Transaction tx, long writer, Step step) {
         return switch (step.method) {
-            case LIST ->
-                spoil(tx.list(tx.query(viewOf(release)).prefix(step.bucket)));
+            case LIST -> spoil(tx.list(tx.query(viewOf(release)).prefix(step.bucket)));
             case ALL -> spoil(tx.all(KEY));
             case GET -> tx.get(KEY, step.id).map(Item::spoil);
             case PUT -> {

@@ -92,8 +92,6 @@ public final class Release {
                         version(Edit.REORDER_FIELDS),
                         "Level",
                         version(Edit.ADD_CONSTANT, Edit.RENAME_CONSTANT),
-                        "Call",
-                        version(Edit.CHANGE_PROCEDURE),
                         "Guard",
                         version(Edit.BUG)));
         try {
@@ -125,18 +123,12 @@ public final class Release {
         return edits.contains(edit);
     }
 
-    boolean lacksClass(String name) {
-        return name.equals(VersionedState.Message.class.getName())
-                ? !has(Edit.ADD_CLASS)
-                : name.startsWith(VersionedProcedure.class.getName() + "$") && !name.equals(procedureName());
-    }
-
+    /** Returns the class name of its only procedure. */
     String procedureName() {
-        return (has(Edit.REPLACE_PROCEDURE) ? VersionedProcedure.Replacement.class : VersionedProcedure.Call1.class)
-                .getName();
+        return VersionedProcedure1.class.getName().replaceFirst("1$", has(Edit.REPLACE_PROCEDURE) ? "B" : "A");
     }
 
-    @SuppressWarnings("unchecked") // See VersionedProcedure.
+    @SuppressWarnings("unchecked") // See VersionedProcedure1.
     Procedure<Object> procedure(long id, int number) {
         try {
             return (Procedure<Object>) loader.loadClass(procedureName())

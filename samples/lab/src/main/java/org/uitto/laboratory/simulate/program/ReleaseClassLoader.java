@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Loads {@link VersionedState} and {@link VersionedProcedure} for one release. Two versions of a part swap their names, which have equal lengths, so that the class files stay valid. */
+/** Loads {@link VersionedState} and a procedure for one release. Two versions of a part swap their names, which have equal lengths, so that the class files stay valid. */
 final class ReleaseClassLoader extends ClassLoader {
     private static final String PREFIX = VersionedState.class.getPackageName() + ".Versioned";
-    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard|Pair|Level|Call)([0-9])");
+    private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard|Pair|Level)([0-9])");
 
     private final Map<String, Integer> versions;
     private final Release release;
@@ -36,18 +36,20 @@ final class ReleaseClassLoader extends ClassLoader {
             return known;
         }
         byte[] code = classFile(name.replace('.', '/') + ".class");
-        if (code == null || release.lacksClass(name)) {
+        if (code == null || (name.equals(VersionedState.Message.class.getName()) && !release.has(Edit.ADD_CLASS))) {
             throw new ClassNotFoundException(name);
         }
         return defineClass(name, code, 0, code.length, VersionedState.class.getProtectionDomain());
     }
 
     private byte @Nullable [] classFile(String path) {
-        try (InputStream file = getParent().getResourceAsStream(swap(path))) {
+        String procedure = release.procedureName().replace('.', '/');
+        String compiled = procedure.replaceFirst(".$", String.valueOf(release.version(Edit.CHANGE_PROCEDURE)));
+        try (InputStream file = getParent().getResourceAsStream(swap(path).replace(procedure, compiled))) {
             if (file == null) {
                 return null;
             }
-            String content = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
+            String content = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1).replace(compiled, procedure);
             return (PART.matcher(path).find() ? swap(content) : content).getBytes(StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

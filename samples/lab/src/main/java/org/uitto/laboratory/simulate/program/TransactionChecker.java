@@ -107,7 +107,11 @@ final class TransactionChecker {
             cluster.count("TRANSACTION: CONFLICT");
         }
         for (Throwable failure : call.failures) {
-            count(call, TransactionCall.isOutsideLog(failure) ? "OUTSIDE THE LOG" : failure.getClass().getSimpleName());
+            count(
+                    call,
+                    TransactionCall.isOutsideLog(failure)
+                            ? "OUTSIDE THE LOG"
+                            : failure.getClass().getSimpleName());
         }
     }
 

@@ -171,7 +171,8 @@ final class TransactionRequests {
         Release own = Release.of(caller.process().system());
         return Stream.of(Edit.REPLACE_PROCEDURE, Edit.CHANGE_PROCEDURE)
                 .filter(edit -> cluster.nodes().stream()
-                        .anyMatch(node -> Release.of(cluster.systemOf(node).system()).has(edit) != own.has(edit)))
+                        .anyMatch(node ->
+                                Release.of(cluster.systemOf(node).system()).has(edit) != own.has(edit)))
                 .findFirst()
                 .map(Edit::name);
     }
@@ -465,7 +466,8 @@ final class TransactionRequests {
             states.put(
                     id,
                     tx.<Command, StatusReply<View>>read(
-                                    cart(system, tx, id), replyTo -> release.fullCommand(Action.of(Kind.GET, 0), replyTo))
+                                    cart(system, tx, id),
+                                    replyTo -> release.fullCommand(Action.of(Kind.GET, 0), replyTo))
                             .getValue());
         }
         if (!call.isProcedure && random.chance(0.3) && call.observations.size() < 3) { // Gives other writers time.

@@ -55,6 +55,13 @@ object Barn {
   final case class NotesOf(barn: String) extends Procedure[List[Note]] {
     def run(tx: Transaction): List[Note] = tx.list[Note](tx.query(NotesByBarn).prefix(barn)).values.toList
   }
+
+  final case class SumSacks(barn: String) extends Procedure[List[Int]] {
+    def run(tx: Transaction): List[Int] = {
+      val query = tx.query(NotesByBarn).prefix(barn)
+      List(tx.stream(NoteKey).map(_._2.sacks).sum, tx.stream(NoteKey, query).map(_._2.sacks).sum, tx.streamRows(query).size)
+    }
+  }
 }
 
 class ScalaTransactionsTest {
@@ -88,6 +95,7 @@ class ScalaTransactionsTest {
 
       assertEquals(2, await(transactions.call(Barn.TakeStock("2", "north"))))
       assertEquals(List(Barn.Note("north", 2)), await(transactions.read(Barn.NotesOf("north"))))
+      assertEquals(List(5, 2, 1), await(transactions.read(Barn.SumSacks("north"))))
     } finally {
       system.terminate()
       await(system.whenTerminated)

@@ -63,7 +63,8 @@ sealed class Writes private[scaladsl] (writes: javadsl.Writes) {
 
 /** The reads and writes of a procedure, or of one attempt of `Transactions.run`; see [[org.uitto.entity.transactions.Transaction]]. */
 final class Transaction private[scaladsl] (val asJava: javadsl.Transaction) extends Writes(asJava) {
-  def entityRefFor[Command](typeKey: EntityTypeKey[Command], id: String): EntityRef[Command] = asJava.entityRefFor(typeKey, id)
+  def entityRefFor[Command](typeKey: EntityTypeKey[Command], id: String): EntityRef[Command] =
+    asJava.entityRefFor(typeKey, id).asInstanceOf[EntityRef[Command]]
 
   def query[Value](view: org.uitto.entity.View[_, Value]): ViewQuery[Value] = new ViewQuery(asJava.query(view))
 
@@ -83,6 +84,15 @@ final class Transaction private[scaladsl] (val asJava: javadsl.Transaction) exte
   def rows[Value](query: ViewQuery[Value], limit: Int): Seq[ViewRow[Value]] = asJava.rows(query.asJava, limit).asScala.toVector.map(query.rowOf)
 
   def all[T](typeKey: EntityTypeKey[RecordCommand[T]]): SeqMap[String, T] = VectorMap.from(asJava.all(typeKey).asScala)
+
+  def stream[T](typeKey: EntityTypeKey[RecordCommand[T]]): Iterator[(String, T)] = pairsOf(asJava.stream[T](typeKey))
+
+  def stream[T](typeKey: EntityTypeKey[RecordCommand[T]], query: ViewQuery[_]): Iterator[(String, T)] = pairsOf(asJava.stream[T](typeKey, query.asJava))
+
+  def streamRows[Value](query: ViewQuery[Value]): Iterator[ViewRow[Value]] = asJava.streamRows(query.asJava).iterator.asScala.map(query.rowOf)
+
+  private def pairsOf[T](entries: java.util.stream.Stream[java.util.Map.Entry[String, T]]): Iterator[(String, T)] =
+    entries.iterator.asScala.map(entry => entry.getKey -> entry.getValue)
 
   def update[T](typeKey: EntityTypeKey[RecordCommand[T]], id: String)(change: T => T): Option[T] = asJava.update[T](typeKey, id, change(_)).toScala
 

@@ -346,4 +346,26 @@ public class ProceduresTest {
         transfers.forEach(TransactionCluster::joined);
         totals.forEach(total -> assertEquals(100, joined(total)));
     }
+
+    /** Deposits 1, and returns whether the side effect of the previous deposit had run before its read. */
+    record AnnounceNext(String id) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            var account = tx.entityRefFor(Account.PORTED, id);
+            long balance = tx.<Account.Command, Long>read(account, Account.GetBalance::new);
+            var unused = tx.<Account.Command, Long>write(account, replyTo -> new Account.Announce(1, replyTo));
+            return balance == 0 || Account.ANNOUNCED.contains(id + " " + balance);
+        }
+    }
+
+    @Test
+    void aCallWaitsForTheSideEffectsOfAnEntityWithBarriers() {
+        List<CompletionStage<Boolean>> calls = new ArrayList<>();
+
+        for (int i = 0; i < 30; i++) {
+            calls.add(transactions.call(new AnnounceNext("in-turn")));
+        }
+
+        calls.forEach(call -> assertEquals(true, joined(call)));
+    }
 }

@@ -94,6 +94,7 @@ class OperateTest {
                         "ids",
                         "query",
                         "export",
+                        "sql",
                         "members",
                         "split",
                         "move",

@@ -60,7 +60,7 @@ class PageBlocksTest {
      * Measurements that RealProcessesTest and ChaosCommandTest already run with these options, checking their output.
      */
     private static final Pattern MEASURED_ELSEWHERE =
-            Pattern.compile(" (bench .*--(reads|state|lone|overload)|chaos|demo)\\b");
+            Pattern.compile(" (bench .*--(reads|state|lone|overload|records)|chaos|demo)\\b");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

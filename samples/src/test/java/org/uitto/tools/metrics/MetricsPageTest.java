@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.metrics.UittoMetrics;
+import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.samples.docs.Block;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.server.LoopbackPorts;
@@ -187,6 +188,7 @@ class MetricsPageTest {
                     Set.of("cluster", "node", "group"), documented.remove("uitto_transaction_" + outcome + "_total"));
         }
 
+        TransactionCounters.of(NODES.get(0)).ofProcedure("AddPet").calls().increment();
         await("all of " + documented.keySet()).until(() -> served().keySet().containsAll(documented.keySet()));
 
         assertEquals(documented, served());

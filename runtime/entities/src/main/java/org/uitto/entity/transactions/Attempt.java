@@ -102,15 +102,20 @@ final class Attempt implements Transaction {
                 reads.read(entity.getTypeKey(), new ShardingEnvelope<>(id.entityId, command.apply(client.noReplyTo())));
     }
 
-    private static IllegalStateException afterWrite(String method, Id written) {
-        return new IllegalStateException(
-                "A transaction cannot " + method + " after its write to " + written.type + " \"" + written.entityId
-                        + "\", which could change the result, but is handled only at the commit. Read first, and then write.");
+    private RuntimeException afterWrite(String method, Id written) {
+        return writes.abortIfProcedure(
+                new IllegalStateException(
+                        "A transaction cannot " + method + " after its write to " + written.type + " \""
+                                + written.entityId
+                                + "\", which could change the result, but is handled only at the commit. Read first, and then write."));
     }
 
     /** Refuses a query whose result a write of this attempt could change. */
     private void requireUnaffected(String method, EntityTypeKey<?> type, BiPredicate<String, Object> isSelected) {
         writes.requireOpen();
+        if (writes.steps.isEmpty()) {
+            return; // A procedure that streams may have a query for each of its many known records.
+        }
         for (Id id : commanded) {
             if (id.type.equals(type.name())) {
                 throw afterWrite(method, id);
@@ -200,12 +205,21 @@ final class Attempt implements Transaction {
 
     @SuppressWarnings("unchecked") // Only records are passed to the function.
     private <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
+        requireProtectable(query);
         View<Object, ?> view = (View<Object, ?>) query.view();
         requireUnaffected(
                 "list",
                 view.typeKey(),
                 (id, value) -> view.rowsOf(id, value).stream().anyMatch(row -> query.selects(row.key())));
         return reads.rows(query, limit);
+    }
+
+    private void requireProtectable(ViewQuery<?> query) {
+        try {
+            var unused = query.rangeInTransaction();
+        } catch (IllegalStateException e) {
+            throw writes.abortIfProcedure(e);
+        }
     }
 
     private <T> Map<String, T> recordsOf(ViewQuery<?> query, List<? extends ViewRow<?>> rows) {
@@ -232,12 +246,14 @@ final class Attempt implements Transaction {
         if (!query.view().typeKey().equals(type)) {
             throw new IllegalArgumentException("The records of " + type.name() + " cannot list the " + query.view());
         }
+        requireProtectable(query);
         return reads.held(type, writes).stream(query);
     }
 
     @Override
     public <Value> Stream<ViewRow<Value>> streamRows(ViewQuery<Value> query) {
         writes.requireOpen();
+        requireProtectable(query);
         return reads.held(query.view().typeKey(), writes).streamRows(query);
     }
 

@@ -31,8 +31,9 @@ final class FirstTypeSearch implements Reads {
         FirstTypeSearch search = new FirstTypeSearch();
         WriteSteps writes = new WriteSteps(client, purpose);
         Attempt attempt = new Attempt(client, writes, search, Set.of());
+        Procedure<?> copy = client.results.copy(procedure); // The caller may pass the same object again.
         try {
-            var unused = writes.collect(() -> procedure.run(attempt));
+            var unused = writes.collect(() -> copy.run(attempt));
         } catch (Interruption e) {
             // As intended.
         } catch (Throwable thrown) {

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.EntityTypeKey;
@@ -92,13 +94,23 @@ final class HeldCall {
                 : TransactionOutcome.of(Kind.NEEDS_TYPE, reads.missingType, List.of());
     }
 
-    /** Waits in the caller for the outcome of a procedure that is running. The timeout also ends the procedure. */
+    /**
+     * Waits in the caller for the outcome of a procedure that is running. The timeout also ends the procedure, and so
+     * does a cancellation of the caller's {@code result}.
+     */
     static CompletionStage<TransactionOutcome> outcomeOf(
-            TransactionClient client, TransactionOutcome running, String name, Duration timeout) {
+            TransactionClient client,
+            TransactionOutcome running,
+            String name,
+            Duration timeout,
+            CompletionStage<?> result) {
         ScanMessage.Opened opened = (ScanMessage.Opened) running.values().get(0);
+        SharedKillSwitch cancellation = KillSwitches.shared(name);
+        var unused = result.whenComplete((value, failure) -> cancellation.shutdown());
         return CompletionStageConverter.direct(new ChunkReader(client.node, opened, name, ChunkReader.SHORT_SILENCE)
                         .pages(1)
                         .completionTimeout(timeout)
+                        .via(cancellation.flow())
                         .runWith(Sink.last(), client.node.system()))
                 .thenApplyAsync(page -> (TransactionOutcome) client.results.read(page.bytes()), client.callbacks);
     }

@@ -155,6 +155,12 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
                 replyTo);
     }
 
+    /** Otherwise one call that waits for a missing type would delay all others. */
+    @Override
+    public boolean isOrdered() {
+        return false;
+    }
+
     /** The token of a type that has moved has an index for each of its groups, and may be that of any type. */
     @Override
     public @Nullable Consistency level() {
@@ -176,7 +182,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
             types = List.copyOf(more);
             send();
         } else if (outcome.kind() == TransactionOutcome.Kind.RUNNING) {
-            HeldCall.outcomeOf(client, outcome, procedure.getClass().getName(), deadline.remaining())
+            HeldCall.outcomeOf(client, outcome, procedure.getClass().getName(), deadline.remaining(), result)
                     .whenCompleteAsync(this::onHeldOutcome, client.callbacks);
         } else if (outcome.kind() == TransactionOutcome.Kind.FALLBACK) {
             runHere("the replica's release cannot run it: " + text);

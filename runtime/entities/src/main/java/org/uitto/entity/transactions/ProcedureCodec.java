@@ -1,6 +1,7 @@
 package org.uitto.entity.transactions;
 
 import java.io.NotSerializableException;
+import java.lang.reflect.Modifier;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -34,6 +35,10 @@ final class ProcedureCodec {
             throw new InvalidArgumentException("A procedure cannot be a lambda or an anonymous class, because "
                     + type.getName() + " is not the same name in each release. Declare a record that implements"
                     + " Procedure, or pass the lambda to run.");
+        } else if (!type.isRecord() && !Modifier.isStatic(type.getModifiers()) && type.getEnclosingClass() != null) {
+            throw new InvalidArgumentException("The procedure " + type.getName() + " was not called, because it is an"
+                    + " inner or a local class, whose copy would lose the variables that it captures. Declare a record"
+                    + " or, in Scala, a case class in an object.");
         }
         try {
             return StoredValue.of(kryo.rest(procedure)).toBytes();

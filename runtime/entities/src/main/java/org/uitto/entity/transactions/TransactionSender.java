@@ -61,6 +61,11 @@ final class TransactionSender {
             return new Transact(with(replyTo), steps, mark);
         }
 
+        /** Returns whether it keeps its place among the requests with a common type, even if one of them has to wait. */
+        default boolean isOrdered() {
+            return true;
+        }
+
         /** Returns null if the leader must handle it as a command. */
         default @Nullable Consistency level() {
             return null;
@@ -109,7 +114,7 @@ final class TransactionSender {
             List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {
         Request request = new Request(requestCount.incrementAndGet(), steps, mode, header, timeout);
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
-        if (hasWaiting || !dispatch(request, routes::find, result)) {
+        if ((hasWaiting && header.isOrdered()) || !dispatch(request, routes::find, result)) {
             enqueue(request, completedFuture(true), result);
         }
         return result;
@@ -149,8 +154,9 @@ final class TransactionSender {
     private synchronized void sendReady() {
         Set<EntityTypeRouter> delayed = new HashSet<>();
         for (Waiting each : List.copyOf(waiting)) {
-            if (!each.ready.isDone() || !Collections.disjoint(delayed, each.routes.keySet())) {
-                delayed.addAll(each.routes.keySet());
+            Set<EntityTypeRouter> ordered = each.request.header.isOrdered() ? each.routes.keySet() : Set.of();
+            if (!each.ready.isDone() || !Collections.disjoint(delayed, ordered)) {
+                delayed.addAll(ordered);
             } else if (waiting.remove(each)) {
                 try {
                     each.ready.join();

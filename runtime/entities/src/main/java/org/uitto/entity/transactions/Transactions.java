@@ -119,7 +119,7 @@ public final class Transactions {
 
     private static void requireNotNested() {
         if (TransactionScope.isInside()) {
-            throw new IllegalStateException(
+            throw TransactionScope.refuse(
                     "Transactions cannot be nested. Pass tx to the code that starts this one, or start it afterwards.");
         }
     }

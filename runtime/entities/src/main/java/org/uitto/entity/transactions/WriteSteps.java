@@ -18,6 +18,7 @@ import org.uitto.entity.ViewQuery;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.idempotency.ResultCodec;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.part.TransactionScope;
@@ -112,6 +113,11 @@ final class WriteSteps implements Writes {
         return cause;
     }
 
+    /** Like {@link #abort} for a broken rule, which the function of {@code run} may catch. */
+    RuntimeException abortIfProcedure(RuntimeException cause) {
+        return purpose == Purpose.CLOSURE ? cause : abort(cause);
+    }
+
     /** Runs the function of the transaction, after which no step can be added. */
     <R> R collect(Supplier<R> function) {
         TransactionScope own =
@@ -130,6 +136,10 @@ final class WriteSteps implements Writes {
                 throw new IllegalStateException(
                         "The transaction had no effect, because its function has returned a Failure after a write. Put the Try around the transaction.",
                         failed.exception());
+            } else if (purpose == Purpose.CALL && !steps.isEmpty() && containsPending(result)) {
+                throw new IllegalStateException(
+                        "The procedure had no effect, because its result contains a Pending, whose copy would never get the reply."
+                                + " Return one Pending itself, or a value without any.");
             }
             return result;
         } catch (Throwable thrown) {
@@ -143,6 +153,10 @@ final class WriteSteps implements Writes {
             outer.enter();
             isClosed = true;
         }
+    }
+
+    private static boolean containsPending(@Nullable Object result) {
+        return result != null && !(result instanceof Pending) && ResultCodec.hasMutablePart(result, Pending.class);
     }
 
     /** Returns the write whose reply is needed for {@code result}, if there is one. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -39,6 +40,7 @@ import org.uitto.entity.transactions.ClinicProcedures.PetsOf;
 import org.uitto.entity.transactions.ClinicProcedures.PutOwner;
 import org.uitto.entity.transactions.ClinicProcedures.Total;
 import org.uitto.entity.transactions.ClinicProcedures.Transfer;
+import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException;
@@ -62,8 +64,9 @@ public class ProceduresTest {
         public Integer run(Transaction tx) {
             int count = 0;
             while (!ids.isEmpty()) {
+                String id = ids.remove(0);
                 tx.get(Owner.KEY, "drained");
-                tx.put(Pet.KEY, ids.remove(0), new Pet("drained", "pet"));
+                tx.put(Pet.KEY, id, new Pet("drained", "pet"));
                 count++;
             }
             return count;
@@ -76,6 +79,15 @@ public class ProceduresTest {
             return 1;
         }
     }
+
+    final class Inner implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            return tx.get(Owner.KEY, settings() + "any").isPresent();
+        }
+    }
+
+    record Receipt(Pending<Long> balance) implements KryoSerializable {}
 
     private TransactionCluster cluster;
     private Transactions transactions;
@@ -233,15 +245,87 @@ public class ProceduresTest {
     void eachRunHasTheArgumentsOfTheCall() {
         addOwner("drained");
 
-        assertEquals(2, call(new Drain(new ArrayList<>(List.of("drained-1", "drained-2")))));
+        Drain drain = new Drain(new ArrayList<>(List.of("drained-1", "drained-2")));
+        assertEquals(2, call(drain));
+        assertEquals(2, call(drain));
         assertEquals(2, call(new DeleteOwner("drained")));
     }
 
     @Test
     void refusesWhatAnotherProcessCouldNotRead() {
         assertThrows(InvalidArgumentException.class, () -> transactions.call(tx -> 1));
+        assertThrows(InvalidArgumentException.class, () -> transactions.call(new Inner()));
         assertThrows(InvalidArgumentException.class, () -> transactions.call(new WithThread(Thread.currentThread())));
         assertRefused("must be serializable", failureAfterWrite(tx -> Thread.currentThread()));
+    }
+
+    @Test
+    void refusesAResultThatContainsAPending() {
+        Function<Transaction, Receipt> deposit = tx -> new Receipt(
+                tx.write(tx.entityRefFor(Account.KEY, "never"), replyTo -> new Account.Deposit(1, replyTo)));
+
+        assertRefused("contains a Pending", failureAfterWrite(deposit::apply));
+        assertRefused("contains a Pending", failureAfterWrite(tx -> List.of(deposit.apply(tx))));
+    }
+
+    @Test
+    void refusesABrokenRuleEvenIfThatIsCaught() {
+        Map<String, Function<Transaction, Object>> uses = Map.of(
+                "after its write", tx -> tx.all(Owner.KEY),
+                "cannot be nested", tx -> transactions.call(new Orphans()),
+                "skip", tx -> tx.rows(tx.query(Pet.BY_OWNER).skip(1)));
+
+        uses.forEach((text, use) -> assertRefused(text, failureAfterWrite(tx -> {
+            try {
+                return use.apply(tx);
+            } catch (IllegalStateException e) {
+                return 0;
+            }
+        })));
+    }
+
+    @Test
+    void callThatWaitsForAMissingTypeDelaysNoOther() {
+        CompletableFuture<Object> waiting = transactions
+                .call(custom(tx -> {
+                    tx.get(Owner.KEY, "any");
+                    return tx.get(RecordBehavior.<Pet>typeKey("Missing"), "any");
+                }))
+                .toCompletableFuture();
+
+        for (int i = 0; i < 5; i++) { // The first ones may precede its request for the missing type.
+            addOwner("not-delayed");
+        }
+        assertFalse(waiting.isDone());
+    }
+
+    @Test
+    void cancellationEndsAProcedureThatStreams() {
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        CompletionStage<Object> result = transactions
+                .withTimeout(TIMEOUT.multipliedBy(10))
+                .read(custom(tx -> {
+                    var unused = tx.stream(Owner.KEY).findAny();
+                    started.complete(true);
+                    try {
+                        while (true) {
+                            var unusedAgain = tx.stream(Owner.KEY).findAny();
+                            LockSupport.parkNanos(10_000_000);
+                        }
+                    } finally {
+                        ended.complete(true);
+                    }
+                }));
+        if (fallsBack()) {
+            assertRefused("needs protocol version 8", failureOf(result));
+            return;
+        }
+        joined(started);
+
+        result.toCompletableFuture().cancel(false);
+
+        assertTrue(joined(ended));
     }
 
     @Test

@@ -41,6 +41,19 @@ public final class ResultCodec {
         return copy.isComplete() ? (T) copy.value() : serializedCopy(value);
     }
 
+    /** Returns whether {@code value} holds an object of a mutable class. It visits the parts, and copies none. */
+    public static boolean hasMutablePart(Object value, Class<?> type) {
+        if (Immutability.followsFromClass(value)) {
+            return false;
+        }
+        boolean[] isFound = {false};
+        var unused = DeepCopy.detached(value, DeclaredType.UNKNOWN, part -> {
+            isFound[0] |= type.isInstance(part);
+            return false;
+        });
+        return isFound[0];
+    }
+
     /** Returns {@code value} if it cannot be serialized. The leader then rejects it with the reason. */
     @SuppressWarnings("unchecked") // It is read as its own class.
     private synchronized <T> T serializedCopy(T value) {

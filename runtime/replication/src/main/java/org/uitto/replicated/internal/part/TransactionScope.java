@@ -59,7 +59,8 @@ public final class TransactionScope {
                         + " bypasses tx, and its log handles nothing while it runs. Use the methods of tx, or make the request before the call, and pass the result as a field.");
     }
 
-    private static IllegalStateException refuse(String message) {
+    /** Returns a refusal, which aborts the procedure that runs on this thread, if one does. */
+    public static IllegalStateException refuse(String message) {
         IllegalStateException refusal = new IllegalStateException(message);
         Consumer<RuntimeException> own = CURRENT.get().abort;
         if (own != null) {

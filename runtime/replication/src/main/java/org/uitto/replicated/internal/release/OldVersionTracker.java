@@ -123,8 +123,9 @@ final class OldVersionTracker implements VersionObserver {
         finished = null;
     }
 
-    /** Repeats the check of the stored values, because a part of a shared log has started. */
+    /** Repeats the check of the stored values and the conversion, because a part of a shared log has started. */
     void checkAgain() {
+        hasStartedSnapshot = false; // An earlier snapshot has only carried the bytes of that part.
         running = null;
         finished = null;
     }

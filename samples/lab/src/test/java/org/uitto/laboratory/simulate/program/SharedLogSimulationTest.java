@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.simulate.ClusterPreset;
 import org.uitto.laboratory.simulate.SeedSearch;
+import org.uitto.laboratory.simulate.cluster.Operation;
 
 /** Runs the generated programs with a shared log, of which the reference model does not know. */
 class SharedLogSimulationTest {
@@ -76,6 +77,17 @@ class SharedLogSimulationTest {
     @Test
     void aRollbackBesideBusyTypesLosesNothing() {
         assertChoices(run(ClusterPreset.SHARED_RELEASES, 6, 10), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
+        assertChoices(
+                ClusterPreset.SHARED_PROGRAMS
+                        .run(20, List.of(Operation.UPDATE), 0, operator -> {})
+                        .faults()
+                        .keySet(),
+                "RELEASE: LATE INIT");
     }
 
     @Tag("thorough")

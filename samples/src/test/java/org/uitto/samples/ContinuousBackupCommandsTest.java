@@ -140,7 +140,7 @@ class ContinuousBackupCommandsTest {
                     .age();
             Waiting.waitAtMost(TIMEOUT)
                     .until(() -> meters.get("uitto.backup.age").gauge().value() > age.toSeconds() + 1);
-            assertPrints(0, "HTTP status 403 InvalidAccessKeyId", "status", "--config", client);
+            assertPrints(1, "HTTP status 403 InvalidAccessKeyId", "status", "--config", client);
             assertPrints(3, "HTTP status 403", "restore", LOCATION, "--preview", "--config", client);
             proxy.inject(Fault.NONE);
             awaitPoint(node);

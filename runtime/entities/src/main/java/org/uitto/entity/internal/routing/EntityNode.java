@@ -88,7 +88,7 @@ public class EntityNode {
     /** Sends a read to a shared log itself, and not to one of its parts. */
     public <T> CompletionStage<T> readLog(
             String log, Consistency consistency, Function<ActorRef<T>, Object> request, Duration timeout) {
-        return raft.get().read(log, consistency, request, timeout);
+        return CompletionStageConverter.direct(raft.get().<Object, T>read(log, consistency, request, timeout));
     }
 
     /** Like {@link #read}, but completes on the callback dispatcher. */

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -106,7 +107,7 @@ public final class EntityScan {
                 view.isEmpty() ? Comparator.comparing(Found::id) : Comparator.comparing(Found::position, range.order());
         CompletionStage<List<Found>> all = Source.lazyCompletionStage(() -> plan(view, version, range))
                 .mapConcat(logs -> logs)
-                .flatMapConcat(parts -> Source.lazyCompletionStageSource(() -> open(parts, Format.RECORDS)
+                .flatMapConcat(parts -> lazily(() -> open(parts, Format.RECORDS)
                         .thenApply(opened -> new ChunkReader(
                                         node, opened, keys.get(0).name(), ChunkReader.SHORT_SILENCE)
                                 .pages(parts.size()))))
@@ -214,7 +215,7 @@ public final class EntityScan {
     /** Scans the rest of the group at a position, or a part of that. It fails only if no state can be held. */
     private Source<Page, ?> restOfGroup(Position position) {
         EntityTypeKey<?> key = keys.get(0);
-        return Source.lazyCompletionStageSource(() -> !position.isBeforeEnd()
+        return lazily(() -> !position.isBeforeEnd()
                 ? completedFuture(Source.<Page>empty())
                 : routers.apply(key).ask(client.timeout, (layout, remaining) -> {
                     SliceRange owner = layout.ranges().stream()
@@ -244,8 +245,12 @@ public final class EntityScan {
 
     private Source<Positioned, ?> scan(
             List<Part> parts, Format format, Duration maxSilence, BiFunction<Part, Integer, Double> progress) {
-        return Source.lazyCompletionStageSource(
-                () -> open(parts, format).thenApply(opened -> pages(parts, opened, maxSilence, progress)));
+        return lazily(() -> open(parts, format).thenApply(opened -> pages(parts, opened, maxSilence, progress)));
+    }
+
+    /** Pekko's {@code lazyCompletionStageSource} would use the common pool. */
+    private static <T, Mat> Source<T, ?> lazily(Supplier<CompletionStage<Source<T, Mat>>> source) {
+        return Source.lazySource(() -> Source.completionStageSource(source.get()));
     }
 
     /** Holds the states on a follower, or else on the leader, where a lease read goes. */

@@ -273,7 +273,8 @@ class OperatorCertificateTest {
                 joined(askDirectly(b, BackupSource.NAME, Extent.class, replyTo -> new GetExtent(COUNTER, replyTo)))
                         .node());
         assertFalse(ofClient.isDone() && !ofClient.isCompletedExceptionally());
-        assertRefused(operations(b).retire("old", TIMEOUT));
+        // While the counter elects a leader, the refusal names that instead.
+        await().atMost(TIMEOUT).untilAsserted(() -> assertRefused(operations(b).retire("old", TIMEOUT)));
         assertTrue(change(b, MembershipChange.NONE.agreeingOn(2)).reason().contains(NEEDS));
     }
 

@@ -205,12 +205,10 @@ final class TransactionSender {
                         outsideOfLog(step.type(), route, request.steps.get(0).type(), log));
                 return true;
             } else if (step.onlyLog().isPresent() && !step.onlyLog().equals(route.log())) {
-                result.completeExceptionally(new RejectionException(new Rejection(
-                        ErrorCode.OUTSIDE_SHARED_LOG,
-                        "The transaction had no effect, because it is limited to "
-                                + step.onlyLog().get() + ", but "
-                                + step.type().name() + " is in " + route.log().get()
-                                + ". Check the name that is passed to Transactions.in.")));
+                result.completeExceptionally(outsideOfLog("The transaction had no effect, because it is limited to "
+                        + step.onlyLog().get() + ", but "
+                        + step.type().name() + " is in " + route.log().get()
+                        + ". Check the name that is passed to Transactions.in."));
                 return true;
             }
             log = route.log().get();
@@ -261,13 +259,18 @@ final class TransactionSender {
 
     private static IllegalStateException outsideOfLog(
             EntityTypeKey<?> type, Route route, EntityTypeKey<?> first, @Nullable String logOfFirst) {
-        return new RejectionException(new Rejection(
-                ErrorCode.OUTSIDE_SHARED_LOG,
+        return outsideOfLog(
                 "The transaction had no effect, because its entity types must be in one shared log, but " + type.name()
                         + route.log().map(log -> " is in " + log).orElse(" has its own group")
                         + (logOfFirst == null ? "" : ", and " + first.name() + " is in " + logOfFirst)
                         + ". Set uitto.entities.shared-log before a type is created, or move it with \"uitto move "
-                        + type.name() + " --to LOG\"; see docs/guide/transactions.md."));
+                        + type.name() + " --to LOG\"; see docs/guide/transactions.md.");
+    }
+
+    /** Callers get the class that Uitto 0.7 threw. Its cause has the error code. */
+    private static IllegalStateException outsideOfLog(String message) {
+        return new IllegalStateException(
+                message, new RejectionException(new Rejection(ErrorCode.OUTSIDE_SHARED_LOG, message)));
     }
 
     private void ask(String log, List<InPart> steps, Request request, CompletableFuture<TransactionOutcome> result) {

@@ -1,7 +1,6 @@
 package org.uitto.entity.transactions;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.transactions.TransactionCluster.joined;
@@ -143,7 +142,7 @@ class LargeLogsPageTest {
 
         for (Executable call : calls) {
             Throwable failure = StageFailures.causeOf(assertThrows(RuntimeException.class, call));
-            assertInstanceOf(IllegalStateException.class, failure);
+            assertEquals(IllegalStateException.class, failure.getClass());
             assertTrue(
                     failure.toString().contains("limited to shared-main, but Order-eu is in shared-eu"),
                     failure::toString);

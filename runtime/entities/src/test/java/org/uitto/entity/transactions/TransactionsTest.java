@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.transactions.TransactionCluster.TIMEOUT;
 import static org.uitto.entity.transactions.TransactionCluster.balanceOf;
@@ -200,7 +201,7 @@ class TransactionsTest {
     }
 
     private void assertMisuse(String remedy, Function<Transaction, Object> function) {
-        assertMessage(remedy, assertThrows(IllegalStateException.class, () -> transactions.run(function)));
+        assertMessage(remedy, assertThrowsExactly(IllegalStateException.class, () -> transactions.run(function)));
     }
 
     @Test

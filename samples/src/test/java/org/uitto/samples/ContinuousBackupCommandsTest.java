@@ -144,6 +144,7 @@ class ContinuousBackupCommandsTest {
             assertPrints(3, "HTTP status 403", "restore", LOCATION, "--preview", "--config", client);
             proxy.inject(Fault.NONE);
             awaitPoint(node);
+            await(node, status -> status.errors().isEmpty()); // The verification follows the upload.
 
             assertPrints(
                     0,

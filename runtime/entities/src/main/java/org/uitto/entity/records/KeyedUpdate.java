@@ -2,8 +2,6 @@ package org.uitto.entity.records;
 
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.entity.records.RecordCommand.CopyDiffers;
-import org.uitto.entity.records.RecordCommand.Current;
 import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Reply;
@@ -12,9 +10,6 @@ import org.uitto.replicated.RequiresAllFields;
 
 /** The messages of an update with an idempotency key, in protocol version 7; see {@code docs/internals/mechanisms/idempotency.md}. */
 final class KeyedUpdate {
-    /** Precedes the leader's mark in the version of a {@link Pending}, which callers of all releases send back. */
-    private static final char MARK_SEPARATOR = '/';
-
     private KeyedUpdate() {}
 
     /**
@@ -22,7 +17,7 @@ final class KeyedUpdate {
      *
      * @param isPut whether the absence of the record is no outcome, because the caller will create it
      */
-    record Lookup<T>(boolean isPut, ActorRef<Reply<T>> replyTo) implements RecordCommand<T>, KeyedAttempt.Read {
+    record Lookup<T>(boolean isPut, ActorRef<Reply<T>> replyTo) implements RecordCommand<T>, KeyedAttempt {
         @Override
         public Object standIn() {
             return new Get<T>(replyTo.unsafeUpcast());
@@ -42,7 +37,7 @@ final class KeyedUpdate {
             Optional<Long> digest,
             boolean isPut,
             ActorRef<Reply<T>> replyTo)
-            implements RecordCommand<T>, RequiresAllFields, KeyedAttempt.Write {
+            implements RecordCommand<T>, RequiresAllFields, KeyedAttempt {
         @Override
         public boolean mayLackRemovedFields() {
             return true;
@@ -50,41 +45,12 @@ final class KeyedUpdate {
 
         @Override
         public Object standIn() {
-            return asRead().standIn();
-        }
-
-        @Override
-        public Lookup<T> asRead() {
-            return new Lookup<>(isPut, replyTo);
-        }
-
-        @Override
-        public long mark() {
-            int separator = version.indexOf(MARK_SEPARATOR);
-            return separator < 0 ? 0 : Long.parseLong(version.substring(separator + 1), 16);
-        }
-
-        /** Returns the version of the record that the value was computed from. */
-        String versionWithoutMark() {
-            int separator = version.indexOf(MARK_SEPARATOR);
-            return separator < 0 ? version : version.substring(0, separator);
+            return new Lookup<>(isPut, replyTo).standIn();
         }
     }
 
     /** The key is still unused, and {@code reply} is not stored. */
-    record Pending<T>(Reply<T> reply) implements Reply<T>, KeyedAttempt.Marked {
-        @Override
-        public Pending<T> withMark(long mark) {
-            return new Pending<>(
-                    reply instanceof CopyDiffers<T> differs
-                            ? new CopyDiffers<>(marked(differs.current(), mark), differs.fields())
-                            : marked((Current<T>) reply, mark));
-        }
-
-        private Current<T> marked(Current<T> current, long mark) {
-            return new Current<>(current.value(), current.version() + MARK_SEPARATOR + Long.toHexString(mark));
-        }
-    }
+    record Pending<T>(Reply<T> reply) implements Reply<T>, KeyedAttempt.Provisional {}
 
     /** The outcome of an update without a fingerprint, with what a repeat needs to compare its function. */
     record Committed<T>(T before, T value, long digest) implements Reply<T> {}

@@ -140,7 +140,7 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
     private Effect<Changed<T>, T> commit(Optional<T> stored, Commit<T> commit) {
         Optional<Reply<T>> conflict = commit.isPut() && stored.isEmpty()
                 ? Optional.empty()
-                : conflict(stored, commit.versionWithoutMark(), commit.received());
+                : conflict(stored, commit.version(), commit.received());
         return conflict.isPresent()
                 ? Effect().reply(commit.replyTo(), pendingIfPresent(stored, conflict.get()))
                 : Effect()

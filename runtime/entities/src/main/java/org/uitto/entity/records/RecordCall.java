@@ -14,8 +14,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.Status;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.ClusterSharding;
@@ -25,7 +27,6 @@ import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.records.RecordCommand.Current;
 import org.uitto.entity.records.RecordCommand.Get;
-import org.uitto.replicated.AskableRef;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 
@@ -43,6 +44,11 @@ final class RecordCall<T, Result> {
     private final boolean isWrite;
     private final CompletableFuture<Result> result = new CompletableFuture<>();
 
+    /** The ask with an idempotency key that has no reply yet. */
+    private final AtomicReference<ActorRef<Object>> openAsk = new AtomicReference<>();
+
+    private volatile boolean hasEnded;
+
     RecordCall(ActorSystem<?> system, EntityTypeKey<RecordCommand<T>> typeKey, Options options, boolean isWrite) {
         this.isWrite = isWrite;
         this.system = system;
@@ -57,11 +63,26 @@ final class RecordCall<T, Result> {
         Cancellable timer = system.scheduler()
                 .scheduleOnce(
                         options.timeout(),
-                        () -> outcome.completeExceptionally(new TimeoutException()),
+                        () -> {
+                            endAsk();
+                            outcome.completeExceptionally(new TimeoutException());
+                        },
                         system.executionContext());
         forward(outcome, result, options.executor());
-        var unused = result.whenComplete((value, failure) -> timer.cancel());
+        var unused = result.whenComplete((value, failure) -> {
+            timer.cancel();
+            endAsk();
+        });
         return result;
+    }
+
+    /** Keeps the proxy from sending the command again, because the caller may repeat the call, and be refused. */
+    private void endAsk() {
+        hasEnded = true;
+        ActorRef<Object> ask = openAsk.getAndSet(null);
+        if (ask != null) {
+            ask.tell(new Status.Failure(new TimeoutException()));
+        }
     }
 
     /** Returns a stage that completes on the executor. Those of Pekko run their callbacks on the common pool. */
@@ -151,15 +172,23 @@ final class RecordCall<T, Result> {
     <R> CompletionStage<R> ask(
             EntityRef<RecordCommand<T>> ref, String method, int step, Function<ActorRef<R>, RecordCommand<T>> command) {
         requirePending();
-        AskableRef<RecordCommand<T>> target = ref;
-        if (options.key().isPresent()) {
-            String key = options.key().get();
-            var keyed =
-                    ref.withIdempotencyKey(step == 0 ? key : UUID.nameUUIDFromBytes(key.getBytes(UTF_8)) + "/" + step);
-            target = options.fingerprint()
-                    .map(text -> keyed.withFingerprint(method + " " + text))
-                    .orElse(keyed);
+        if (options.key().isEmpty()) {
+            return onExecutor(ref.ask(command, options.timeout()));
         }
-        return onExecutor(target.ask(command, options.timeout()));
+        String key = options.key().get();
+        var keyed = ref.withIdempotencyKey(step == 0 ? key : UUID.nameUUIDFromBytes(key.getBytes(UTF_8)) + "/" + step);
+        CompletionStage<R> reply = options.fingerprint()
+                .map(text -> keyed.withFingerprint(method + " " + text))
+                .orElse(keyed)
+                .ask(
+                        replyTo -> {
+                            openAsk.set(replyTo.unsafeUpcast());
+                            if (hasEnded) {
+                                endAsk();
+                            }
+                            return command.apply(replyTo);
+                        },
+                        options.timeout());
+        return onExecutor(reply).whenComplete((value, failure) -> openAsk.set(null));
     }
 }

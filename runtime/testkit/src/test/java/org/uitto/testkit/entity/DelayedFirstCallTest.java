@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +70,18 @@ class DelayedFirstCallTest {
                         }));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCreationOfARecord(boolean hasFailover) {
+        check(hasFailover, ReplicationException.DuplicateKey.class, (run, caller) -> {
+            caller.beforeWrite.run();
+            return run.records(Owner.KEY)
+                    .withTimeout(TIMEOUT)
+                    .withIdempotencyKey("key")
+                    .create("new", WANTED);
+        });
+    }
+
     /** Throws if the address is taken, and so is refused without a write. */
     record Register() implements Procedure<Boolean> {
         @Override
@@ -117,12 +130,11 @@ class DelayedFirstCallTest {
                     run.await(on(
                             run,
                             leader,
-                            other,
-                            (same, caller) -> caller.transactions
+                            () -> other.transactions
                                     .withIdempotencyKey("other", "other")
                                     .submit(tx -> tx.create(Owner.KEY, "third", new Owner("third@")))));
-                    assertFails(refusal, run, on(run, leader, other, call));
-                    run.await(on(run, leader, other, (same, caller) -> owners.delete("holder")));
+                    assertFails(refusal, run, on(run, leader, () -> call.apply(run, other)));
+                    run.await(on(run, leader, () -> owners.delete("holder")));
                     if (hasFailover) {
                         run.cluster().restart(leader);
                     }
@@ -135,14 +147,14 @@ class DelayedFirstCallTest {
                 });
     }
 
-    private static CompletionStage<?> on(
-            EntityRun run, NodeId node, Caller caller, BiFunction<EntityRun, Caller, CompletionStage<?>> call) {
+    /** Makes a call in the process of {@code node}. */
+    static CompletionStage<?> on(EntityRun run, NodeId node, Supplier<CompletionStage<?>> call) {
         CompletableFuture<CompletionStage<?>> started = new CompletableFuture<>();
-        run.cluster().world().node(node).execute(() -> started.complete(call.apply(run, caller)));
+        run.cluster().world().node(node).execute(() -> started.complete(call.get()));
         return run.await(started);
     }
 
-    private static void assertFails(Class<? extends Throwable> type, EntityRun run, CompletionStage<?> call) {
+    static void assertFails(Class<? extends Throwable> type, EntityRun run, CompletionStage<?> call) {
         assertInstanceOf(
                 type,
                 assertThrows(CompletionException.class, () -> run.await(call)).getCause());

@@ -61,6 +61,7 @@ final class ActivationHandler<Command> {
     }
 
     final Activations<Command> activations;
+    final StashedKeys stashedKeys;
     private final EntityHost<Command> definition;
     private final StateMachineContext context;
     private final EntityInvoker<Command> invoker;
@@ -80,6 +81,7 @@ final class ActivationHandler<Command> {
         this.context = context;
         this.invoker = invoker;
         this.codec = KryoCodec.get(context.system());
+        this.stashedKeys = new StashedKeys(codec);
         this.eventHandler = eventHandler;
         this.timers = timers;
         if (definition.activation.remembers() && !context.hasFourthVersion()) {
@@ -410,8 +412,11 @@ final class ActivationHandler<Command> {
         if (hasLeft(entities, activation, drop.stashed())) {
             return skip(entities, activation);
         }
+        boolean isRepeat = stashedKeys.isRepeat(
+                entities.mailboxOf(activation.id).stash(), drop.stashed().number());
         return persist(entities, removalOf(activation, drop.stashed(), true), after -> {
-            activations.drop(activation.id, drop.stashed(), drop.reason());
+            activations.drop(
+                    activation.id, drop.stashed(), isRepeat ? drop.reason().besideStashedCommand() : drop.reason());
             continueUnstashing(activation);
         });
     }

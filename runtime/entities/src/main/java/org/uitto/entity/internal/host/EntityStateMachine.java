@@ -436,6 +436,14 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     }
 
     @Override
+    public boolean hasStashedKey(EntityTable entities, Object command, String key) {
+        String id = activatedBy(command);
+        return id != null
+                && leader != null
+                && leader.stashedKeys.contains(entities.mailboxOf(id).stash(), key);
+    }
+
+    @Override
     public @Nullable EntityCommand<Command> prerequisite(EntityTable entities, EntityCommand<Command> command) {
         if (entities.isOutOfService()) {
             return null;

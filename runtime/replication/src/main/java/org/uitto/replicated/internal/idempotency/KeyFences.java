@@ -7,25 +7,35 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 
 /**
  * Keeps a delayed write from taking effect after another call has used its idempotency key, and has perhaps been refused.
- * The leader numbers the requests with keys, and its replies carry the latest number, a <em>mark</em>. It admits a write
+ * The leader numbers the requests with keys, and tells callers the latest number, a <em>mark</em>. It admits a write
  * only with a mark that is at least that of the key's last request. Whatever it cannot tell is not admitted. See
  * {@code docs/internals/mechanisms/idempotency.md}. For one term of a leader; not thread-safe.
  */
 public final class KeyFences {
-    /** Below every mark. */
-    public static final long NO_MARK = 0;
+    /** Stands for the session of a request that its session does not keep in order with the others of its key. */
+    public static final long NO_SESSION = -1;
 
     static final int CAPACITY = 10_000;
 
-    /** The mark of the last request for each hash of a key, oldest first. A collision only costs a round trip. */
-    private final Map<Integer, Long> fences = new LinkedHashMap<>();
+    /**
+     * @param mark the number of the key's last request
+     * @param session the session of that request, whose earlier requests have preceded it
+     * @param markOfOthers the number of the last request from any other session
+     */
+    private record Fence(long mark, long session, long markOfOthers) {}
+
+    /** Oldest first. */
+    private final Map<Object, Fence> fences = new LinkedHashMap<>();
 
     /** The fence of every key that is not in {@link #fences}. */
     private long floor;
 
     private long latest;
 
-    /** Starts at one of 2^62 numbers, so that the marks of another leader are out of range. */
+    /** Starts at 0, for requests that name the term of their mark. */
+    public KeyFences() {}
+
+    /** Starts at one of 2^62 positive numbers, so that the marks of another leader are out of range. */
     public KeyFences(StateMachineContext context) {
         String leader = context.system().address() + " " + context.clock().getAsLong();
         this.floor = (KeyedCommand.hashOfFingerprint(leader) >>> 2) + 1;
@@ -37,19 +47,33 @@ public final class KeyFences {
         return latest;
     }
 
-    /** Returns whether the sender of a write has received {@code mark} after the last request with {@code key}. */
-    public boolean admits(Object key, long mark) {
-        return mark >= fences.getOrDefault(key.hashCode(), floor) && mark <= latest;
+    /** Returns whether the sender of a write has received {@code mark} after the last request of another session with {@code key}. */
+    public boolean admits(long session, Object key, long mark) {
+        return mark >= fenceFor(session, key) && mark <= latest;
     }
 
-    /** Shuts out all writes with {@code key} that were sent before now. */
-    public void raise(Object key) {
-        fences.remove(key.hashCode());
-        fences.put(key.hashCode(), ++latest);
+    private long fenceFor(long session, Object key) {
+        Fence fence = fences.get(key);
+        if (fence == null) {
+            return floor;
+        }
+        return session != NO_SESSION && session == fence.session ? fence.markOfOthers : fence.mark;
+    }
+
+    /** Shuts out all writes with {@code key} that other sessions have sent before now. */
+    public void raise(long session, Object key) {
+        Fence fence = new Fence(++latest, session, fenceFor(session, key));
+        fences.remove(key);
+        fences.put(key, fence);
         if (fences.size() > CAPACITY) {
             var oldest = fences.values().iterator();
-            floor = oldest.next();
+            floor = oldest.next().mark;
             oldest.remove();
         }
+    }
+
+    /** Forgets the fence of a key that has an outcome now, because that makes every later request a repeat. */
+    public void remove(Object key) {
+        fences.remove(key);
     }
 }

@@ -71,7 +71,6 @@ final class KeyHandler {
     private final Queue<LargeCommand> largeCommands = new ArrayDeque<>();
 
     private long largeBytes;
-    private @Nullable KeyFences fences;
 
     KeyHandler(StateMachineContext context, Mailboxes<Object> mailboxes) {
         this.context = context;
@@ -100,11 +99,6 @@ final class KeyHandler {
         this.kryo = KryoCodec.get(context.system());
         this.errors = new ErrorReplies(context.system());
         this.remover = new KeyRemover(context, mailboxes, Math.max(1, lifetimeMillis / SWEEPS_PER_LIFETIME));
-    }
-
-    private KeyFences fences() {
-        fences = fences == null ? new KeyFences(context) : fences;
-        return fences;
     }
 
     /** The handling of one command. */
@@ -138,9 +132,7 @@ final class KeyHandler {
                                 withReplyTo(compared.message(), context.system().ignoreRef()),
                                 maxKeptBytes)
                         : FirstCommand.ofFingerprint(command.fingerprint());
-                Object admitted = passFence(message, List.of(entityId, command.key()));
-                this.keyed =
-                        new KeyedCall(command, recorder == null ? admitted : withReplyTo(admitted, recorder), null);
+                this.keyed = new KeyedCall(command, recorder == null ? message : withReplyTo(message, recorder), null);
                 return;
             }
             Outcome outcome = Outcome.of(stored);
@@ -148,16 +140,6 @@ final class KeyHandler {
             requireSame(first.compare(kryo, compared));
             this.keyed = new KeyedCall(
                     command, message, recorder == null ? List.of() : List.of(repeatReply(outcome, recorder)));
-        }
-
-        /** Returns the command to handle. */
-        private Object passFence(Object message, Object key) {
-            if (message instanceof KeyedAttempt.Read) {
-                fences().raise(key);
-            }
-            return message instanceof KeyedAttempt.Write write && !fences().admits(key, write.mark())
-                    ? write.asRead()
-                    : message;
         }
 
         private Object withReplyTo(Object message, ActorRef<Object> other) {
@@ -198,10 +180,7 @@ final class KeyHandler {
             for (int i = 0; recorder != null && reply.length == 0 && i < steps.size(); i++) {
                 if (steps.get(i) instanceof Step.Reply step && recorder.isTargetOf(step)) {
                     if (!hasEffect && step.value() instanceof KeyedAttempt.Provisional) {
-                        Object marked = step.message() instanceof KeyedAttempt.Marked own
-                                ? own.withMark(fences().mark())
-                                : step.message();
-                        steps.set(i, new Step.Reply(recorder.original, marked));
+                        steps.set(i, new Step.Reply(recorder.original, step.message()));
                         return decision.withSteps(steps);
                     }
                     reply = serialize(step.message());

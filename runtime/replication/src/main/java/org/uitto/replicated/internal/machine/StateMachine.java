@@ -52,6 +52,11 @@ public interface StateMachine<Command, Event, State> {
         return false;
     }
 
+    /** Returns whether the receiver of {@code command} has stashed one with the idempotency key {@code key}. Only for the leader. */
+    default boolean hasStashedKey(State state, Object command, String key) {
+        return false;
+    }
+
     /**
      * Returns a command for the same entity that the leader must handle before {@code command}, if there is one. Needs
      * protocol version 4.

@@ -36,8 +36,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * @param acceptsChunks whether the group accepts chunked commands
      * @param lineage the lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or
      *     the proxy runs Uitto 0.1 or 0.2
-     * @param hasFifthVersion whether the group has agreed on protocol version 5
-     * @param hasSeventhVersion whether it has agreed on version 7
+     * @param keyVersion the highest of the protocol versions 5, 7 and 8 that the group has agreed on, or else 0. Each changes how idempotency keys are sent
      */
     record LeaderInfo(
             long term,
@@ -45,8 +44,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
             List<String> members,
             boolean acceptsChunks,
             Optional<Lineage> lineage,
-            boolean hasFifthVersion,
-            boolean hasSeventhVersion)
+            int keyVersion)
             implements FromReplica {
         public LeaderInfo {
             members = List.copyOf(members);
@@ -59,7 +57,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
                 List<String> members,
                 boolean acceptsChunks,
                 Optional<Lineage> lineage) {
-            this(term, contact, members, acceptsChunks, lineage, false, false);
+            this(term, contact, members, acceptsChunks, lineage, 0);
         }
 
         /** Creates one for a group without chunking. */
@@ -194,6 +192,12 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
 
     /** The command may have been handled, but its reply is no longer stored. */
     record ReplyLost(long number, long attempt) implements CommandResult {}
+
+    /**
+     * The command was not handled, because another one with its idempotency key has arrived since the mark of its batch. The proxy
+     * sends it again with {@code mark}, if its caller is still waiting. Needs protocol version 8.
+     */
+    record Fenced(long number, long attempt, long mark) implements CommandResult {}
 
     /** The command was not handled, or its outcome is unknown. */
     record Failed(long number, long attempt, Failure failure, String message, ErrorCode code) implements CommandResult {

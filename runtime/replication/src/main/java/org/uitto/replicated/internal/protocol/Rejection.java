@@ -30,6 +30,16 @@ public record Rejection(ErrorCode code, String message) {
         return message.substring(start, Math.max(start, message.indexOf('"', start)));
     }
 
+    /** Returns this rejection for a command whose idempotency key is also that of a stashed one. */
+    public Rejection besideStashedCommand() {
+        return code == ErrorCode.SLICES_MOVED
+                ? this
+                : new Rejection(
+                        ErrorCode.KEY_OUTCOME_UNKNOWN,
+                        "An earlier command with this idempotency key is stashed, and may still take effect. Repeat this one later. It had no effect: "
+                                + message);
+    }
+
     /** Returns this rejection as the result of one attempt of command {@code number}. */
     public Failed toResult(long number, long attempt) {
         return new Failed(number, attempt, Failure.REJECTED, message, code);

@@ -50,6 +50,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * @param isRetry whether any of the commands may have been handled before
      * @param acceptsChunks whether the proxy accepts chunked replies
      * @param acknowledges whether the proxy answers a {@link ProxyInput.RequestAcknowledgement}; implies {@code acceptsChunks}
+     * @param mark the last {@link ProxyInput.Fenced#mark} of this term, or 0. The asks with an idempotency key were still waiting when it arrived
      */
     record BatchHeader(
             long session,
@@ -59,9 +60,39 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
             long firstUnanswered,
             boolean isRetry,
             boolean acceptsChunks,
-            boolean acknowledges) {
+            boolean acknowledges,
+            long mark) {
+        /** The mark of a batch without idempotency keys, and of every batch before protocol version 8. */
+        public static final long NO_MARK = -1;
+
         /** The maximum distance from a proxy's oldest pending command to its newest. Replicas keep this many replies. */
         public static final int MAX_AHEAD = 1 << 16;
+
+        /** Creates a header without a mark. */
+        public BatchHeader(
+                long session,
+                long term,
+                long attempt,
+                long firstNumber,
+                long firstUnanswered,
+                boolean isRetry,
+                boolean acceptsChunks,
+                boolean acknowledges) {
+            this(session, term, attempt, firstNumber, firstUnanswered, isRetry, acceptsChunks, acknowledges, NO_MARK);
+        }
+
+        public BatchHeader withMark(long newMark) {
+            return new BatchHeader(
+                    session,
+                    term,
+                    attempt,
+                    firstNumber,
+                    firstUnanswered,
+                    isRetry,
+                    acceptsChunks,
+                    acknowledges,
+                    newMark);
+        }
 
         /** Creates the header of a 0.1 proxy, which does not support chunking. */
         public BatchHeader(

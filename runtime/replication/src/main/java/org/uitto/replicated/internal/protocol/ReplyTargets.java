@@ -84,6 +84,13 @@ public final class ReplyTargets {
         return ref instanceof ActorRefAdapter<?> adapter && adapter.classicRef() instanceof PromiseActorRef;
     }
 
+    /** Returns whether {@code ref} belongs to an ask in this process that has its reply or has timed out. */
+    public static boolean isEndedAsk(ActorRef<?> ref) {
+        return ref instanceof ActorRefAdapter<?> adapter
+                && adapter.classicRef() instanceof PromiseActorRef ask
+                && ask.result().isCompleted();
+    }
+
     /** Returns whether an ask in this process has sent {@code command}. */
     static boolean isFromLocalAsk(Object command) {
         return of(command).filter(ReplyTargets::isLocalAsk).isPresent();

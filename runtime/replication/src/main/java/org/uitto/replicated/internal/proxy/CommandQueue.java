@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.SizeLimit;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
@@ -78,6 +79,10 @@ final class CommandQueue {
     private Optional<Long> session = Optional.empty();
 
     private long latestTerm;
+
+    /** See {@link BatchHeader#mark}. No command that is sent with it was abandoned when it arrived. */
+    private long mark;
+
     private boolean wasLeaderUnready;
 
     /** Whether an entity has answered since the last batch was sent, while commands of its batch or an earlier one still wait. */
@@ -134,7 +139,25 @@ final class CommandQueue {
     }
 
     void add(PendingCommand command) {
-        waiting.add(command);
+        if (!failIfAbandoned(command)) {
+            waiting.add(command);
+        }
+    }
+
+    private static boolean failIfAbandoned(PendingCommand command) {
+        boolean isAbandoned = command.isAbandoned();
+        if (isAbandoned) {
+            command.replyHandler()
+                    .failed(new ReplicationException.UnknownOutcome("The ask ended before its command was answered"));
+        }
+        return isAbandoned;
+    }
+
+    /** Retries a command that the leader admits only with {@code newMark}. */
+    void onFenced(PendingCommand command, long newMark) {
+        command.notHandled();
+        mark = newMark;
+        retry(command); // Requeueing it also removes the abandoned commands.
     }
 
     /** Returns the number of commands that are waiting to be sent. */
@@ -223,7 +246,11 @@ final class CommandQueue {
                         firstUnanswered(),
                         isRetry,
                         true,
-                        true);
+                        true,
+                        packer.keyVersion() >= ProtocolVersion.EIGHTH
+                                        && commands.stream().anyMatch(PendingCommand::hasKey)
+                                ? mark
+                                : BatchHeader.NO_MARK);
                 CommandPayload payload = packed.get().payload();
                 messages.tellInOrder(
                         leader,
@@ -287,7 +314,9 @@ final class CommandQueue {
             return false;
         }
         lastAnswered = command;
-        boolean isFinal = !(result instanceof Failed failed) || failed.failure() == ProxyInput.Failure.REJECTED;
+        boolean isFinal = result instanceof Failed failed
+                ? failed.failure() == ProxyInput.Failure.REJECTED
+                : !(result instanceof ProxyInput.Fenced);
         if (isFinal && (!failedAttempts.isEmpty() || result.number() > firstUnanswered())) {
             early.put(result.number(), new EarlyResult(command, result));
         } else {
@@ -435,6 +464,7 @@ final class CommandQueue {
                 all.add(command);
             }
         }
+        all.removeIf(CommandQueue::failIfAbandoned);
         all.sort(Comparator.comparingLong(command -> command.hasNumber() ? command.number() : Long.MAX_VALUE));
         waiting.clear();
         waiting.addAll(all);
@@ -463,6 +493,8 @@ final class CommandQueue {
             latestTerm = term;
             wasLeaderUnready = false;
             sessionRequest.reset();
+            mark = 0;
+            waiting.removeIf(CommandQueue::failIfAbandoned);
         }
         requeue(recallIf(batch -> batch.term() < term));
         // An uncommitted result would not reflect what the new leader does with an earlier command.

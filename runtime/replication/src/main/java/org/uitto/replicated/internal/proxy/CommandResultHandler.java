@@ -9,6 +9,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
+import org.uitto.replicated.internal.protocol.ProxyInput.Fenced;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
@@ -46,6 +47,8 @@ record CommandResultHandler(
             deliver(command, copies.ofReply(replied.reply()));
         } else if (result instanceof Failed failed) {
             onFailed(command, failed);
+        } else if (result instanceof Fenced fenced) {
+            commands.onFenced(command, fenced.mark());
         } else if (result instanceof ReplyLost) {
             failures.failReplyLost(command);
         } else {

@@ -2,7 +2,10 @@ package org.uitto.replicated.internal.proxy;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReadToken;
+import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.protocol.ReplyTargets;
 
 /** A proxy's record of a command that has no reply yet. Not thread-safe. */
 public final class PendingCommand {
@@ -76,6 +79,16 @@ public final class PendingCommand {
 
     ReplyHandler replyHandler() {
         return replyHandler;
+    }
+
+    boolean hasKey() {
+        return (command instanceof Envelope envelope ? envelope.message() : command) instanceof KeyedCommand;
+    }
+
+    /** Returns whether it has an idempotency key, and its ask has ended. Its caller may have repeated it since. */
+    boolean isAbandoned() {
+        return hasKey()
+                && replyHandler.replyTo().filter(ReplyTargets::isEndedAsk).isPresent();
     }
 
     long acceptedAtNanos() {

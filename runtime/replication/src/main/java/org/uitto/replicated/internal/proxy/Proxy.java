@@ -16,7 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.AskHome;
 import org.uitto.log.Lineage;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
@@ -435,9 +434,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         if (leaders.supportsChunking()) {
             commands.enableChunking();
         }
-        if (info.hasFifthVersion()) {
-            commands.enableKeysOf(info.hasSeventhVersion() ? ProtocolVersion.SEVENTH : ProtocolVersion.FIFTH);
-        }
+        commands.enableKeysOf(info.keyVersion());
         if (isLeader) {
             history.confirm(info, now());
             commands.onLeader(info.term());

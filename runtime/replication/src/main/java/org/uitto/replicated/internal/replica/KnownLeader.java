@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.replica;
 
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
@@ -113,7 +114,9 @@ final class KnownLeader {
                 setup.contacts().get(),
                 limits.isChunkingEnabled(),
                 Optional.of(lineage),
-                setup.version().isAtLeast(ProtocolVersion.FIFTH),
-                setup.version().isAtLeast(ProtocolVersion.SEVENTH));
+                IntStream.of(ProtocolVersion.EIGHTH, ProtocolVersion.SEVENTH, ProtocolVersion.FIFTH)
+                        .filter(setup.version()::isAtLeast)
+                        .findFirst()
+                        .orElse(0));
     }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
@@ -49,7 +50,7 @@ final class LeaderNotifier {
 
     /** Notifies the proxies that the group has a later protocol version. */
     void onUpgraded(LeaderInfo info) {
-        isUpgraded = info.hasSeventhVersion();
+        isUpgraded = info.keyVersion() >= ProtocolVersion.EIGHTH;
         awaitingUpgrade.forEach(proxy -> send(proxy, info));
         if (isUpgraded) {
             awaitingUpgrade.clear();

@@ -148,6 +148,11 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
     }
 
     @Override
+    public boolean hasStashedKey(Object state, Object command, String key) {
+        return machine.hasStashedKey(unwrap(state), command, key);
+    }
+
+    @Override
     public void onNotice(Object state, ReplicaNotice notice) {
         messages.onNotice(state, notice);
         keys.onNotice(state, notice);

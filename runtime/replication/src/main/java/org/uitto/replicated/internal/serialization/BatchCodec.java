@@ -19,6 +19,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
+import org.uitto.replicated.internal.protocol.ProxyInput.Fenced;
 import org.uitto.replicated.internal.protocol.ProxyInput.Replied;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -38,6 +39,10 @@ final class BatchCodec {
     private static final byte DONE = 2;
     private static final byte FAILED = 3;
     private static final byte FAILED_WITH_FIELDS = 4;
+    private static final byte FENCED = 5;
+
+    /** The tag of a command batch's mark. */
+    private static final int MARK = 1;
 
     private BatchCodec() {}
 
@@ -51,12 +56,20 @@ final class BatchCodec {
         output.writeVarLong(header.firstNumber() - header.firstUnanswered(), true);
         output.writeBoolean(header.isRetry());
         writePayload(output, batch.payload());
+        if (header.mark() != BatchHeader.NO_MARK) {
+            new TaggedFields().addNumber(MARK, header.mark()).writeTrailing(output);
+        }
     }
 
     static ReplicaInput readCommands(Input input, ActorRefSerializer refs, KryoLimits limits) {
         var proxy = refs.<ProxyInput>readRef(input);
         BatchHeader header = readHeader(input, OlderPeers.isCurrent(proxy));
-        return MemoryReportBatch.decode(new CommandBatch(proxy, header, readPayload(input, limits)));
+        SerializedCommands payload = readPayload(input, limits);
+        BatchHeader marked = TaggedFields.readTrailing(input)
+                .number(MARK)
+                .map(header::withMark)
+                .orElse(header);
+        return MemoryReportBatch.decode(new CommandBatch(proxy, marked, payload));
     }
 
     private static BatchHeader readHeader(Input input, boolean acknowledges) {
@@ -136,6 +149,9 @@ final class BatchCodec {
                 writeBytes(output, ByteString.fromArrayUnsafe(SessionReplyCache.evicted()));
             } else if (result instanceof Failed failed) {
                 writeFailed(output, failed);
+            } else if (result instanceof Fenced fenced) {
+                output.writeByte(FENCED);
+                output.writeVarLong(fenced.mark(), true);
             } else {
                 throw new KryoException(
                         "A reply that was left unserialized for a local client cannot be sent to another node");
@@ -155,6 +171,7 @@ final class BatchCodec {
                         // A leader of an earlier release sends a stored rejection like any stored reply.
                         case REPLIED -> StoredReply.decode(new Replied(number, attempt, readBytes(input, limits)));
                         case DONE -> new Done(number, attempt);
+                        case FENCED -> new Fenced(number, attempt, input.readVarLong(true));
                         case FAILED, FAILED_WITH_FIELDS ->
                             readFailed(input, number, attempt, kind == FAILED_WITH_FIELDS);
                         default -> throw new KryoException("Unknown command result type " + kind);

@@ -17,6 +17,7 @@ import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.log.Lineage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.store.LogLayout;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
@@ -113,6 +114,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     // The tags of a leader's description.
     private static final int HAS_FIFTH_VERSION = 1;
     private static final int HAS_SEVENTH_VERSION = 2;
+    private static final int HAS_EIGHTH_VERSION = 3;
 
     /** The tag of a status request. */
     private static final int WANTS_FIELDS = 1;
@@ -170,8 +172,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                     TEXT.list(limits, 1).write(output, info.members());
                     info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
                     new TaggedFields()
-                            .addFlag(HAS_FIFTH_VERSION, info.hasFifthVersion())
-                            .addFlag(HAS_SEVENTH_VERSION, info.hasSeventhVersion())
+                            .addFlag(HAS_FIFTH_VERSION, info.keyVersion() >= ProtocolVersion.FIFTH)
+                            .addFlag(HAS_SEVENTH_VERSION, info.keyVersion() >= ProtocolVersion.SEVENTH)
+                            .addFlag(HAS_EIGHTH_VERSION, info.keyVersion() >= ProtocolVersion.EIGHTH)
                             .writeTrailing(output);
                 },
                 input -> {
@@ -182,14 +185,17 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                             term.hasLineage() ? Optional.of(LineageSerializer.read(input, limits)) : Optional.empty();
                     TaggedFields tags = TaggedFields.readTrailing(input);
                     return new LeaderInfo(
-                            term.value(),
-                            contact,
-                            members,
-                            term.acceptsChunks(),
-                            lineage,
-                            tags.flag(HAS_FIFTH_VERSION),
-                            tags.flag(HAS_SEVENTH_VERSION));
+                            term.value(), contact, members, term.acceptsChunks(), lineage, keyVersionIn(tags));
                 });
+    }
+
+    private static int keyVersionIn(TaggedFields tags) {
+        if (tags.flag(HAS_EIGHTH_VERSION)) {
+            return ProtocolVersion.EIGHTH;
+        } else if (tags.flag(HAS_SEVENTH_VERSION)) {
+            return ProtocolVersion.SEVENTH;
+        }
+        return tags.flag(HAS_FIFTH_VERSION) ? ProtocolVersion.FIFTH : 0;
     }
 
     private static void addSessions(MessageRegistry messages, ActorRefSerializer refs) {

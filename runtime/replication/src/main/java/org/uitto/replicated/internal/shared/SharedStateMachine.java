@@ -320,6 +320,15 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     }
 
     @Override
+    public boolean hasStashedKey(SharedState state, Object command, String key) {
+        if (!(command instanceof InPart inPart)) {
+            return false;
+        }
+        PartRunner runner = runners.running(inPart.part());
+        return runner != null && runner.machine.hasStashedKey(runner.stateIn(state), inPart.value(), key);
+    }
+
+    @Override
     public SharedState apply(SharedState state, List<Object> events) {
         SharedState after = state;
         Map<String, List<InPart>> byPart = new LinkedHashMap<>();

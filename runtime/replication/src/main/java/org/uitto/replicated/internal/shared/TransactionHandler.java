@@ -130,14 +130,15 @@ final class TransactionHandler {
             return stored;
         }
         return request.mark() == Transact.NO_MARK
-                        || fences().admits(request.header().key(), request.mark())
+                        || fences().admits(
+                                        KeyFences.NO_SESSION, request.header().key(), request.mark())
                 ? null
                 : TransactionOutcome.fencedOut().withMark(mark());
     }
 
     /** However this request ends, no commit with its key that was sent before passes after it. */
     void raiseFence(Transact request) {
-        fences().raise(request.header().key());
+        fences().raise(KeyFences.NO_SESSION, request.header().key());
     }
 
     private KeyFences fences() {

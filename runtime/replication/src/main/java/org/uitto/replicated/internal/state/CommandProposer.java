@@ -18,6 +18,7 @@ import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.machine.CallHandler;
@@ -72,6 +73,7 @@ final class CommandProposer<Command, Event, State> {
     private final LeadershipSetup setup;
     private final GroupTime time;
     private final Deduplicator deduplicator;
+    private final CommandFences fences;
     private final CommandMailboxes<Command> mailboxes;
     private final PendingEffects<Event, State> waiting;
     private final LeadershipConfirmations confirmations;
@@ -92,6 +94,7 @@ final class CommandProposer<Command, Event, State> {
             LeadershipSetup setup,
             GroupTime time,
             Deduplicator deduplicator,
+            CommandFences fences,
             CommandMailboxes<Command> mailboxes,
             PendingEffects<Event, State> waiting,
             LeadershipConfirmations confirmations,
@@ -103,6 +106,7 @@ final class CommandProposer<Command, Event, State> {
         this.throttle = new ProposalThrottle(setup.clock());
         this.time = time;
         this.deduplicator = deduplicator;
+        this.fences = fences;
         this.mailboxes = mailboxes;
         this.waiting = waiting;
         this.confirmations = confirmations;
@@ -271,9 +275,18 @@ final class CommandProposer<Command, Event, State> {
             queued.origin.handling().ended("rejected");
             machine.onNotice(speculative, new ReplicaNotice.Rejected(queued.command, reason, isTemporary));
         } else {
-            ReadOnlyResult result = new ReadOnlyResult(queued.origin, null, reason, replySerializer);
+            ReadOnlyResult result = new ReadOnlyResult(
+                    queued.origin,
+                    null,
+                    isRepeatOfStashed(queued) ? reason.besideStashedCommand() : reason,
+                    replySerializer);
             awaitConfirmation(queued.session, result.dependingOn(queued.participants), queued.entityId, noChange());
         }
+    }
+
+    private boolean isRepeatOfStashed(QueuedCommand<Command> queued) {
+        return entities.messageOf(queued.command) instanceof KeyedCommand keyed
+                && machine.hasStashedKey(speculative, queued.command, keyed.key());
     }
 
     private void addPending(HandledCommand<Event, State> handled) {
@@ -442,6 +455,7 @@ final class CommandProposer<Command, Event, State> {
         }
         machine.onNotice(decision.state(), new ReplicaNotice.Proposed(decision));
         speculative = decision.state();
+        fences.onProposed(queued, decision);
         for (Event event : events) {
             if (entities.subjectOf(event).impact() != EntityAddressing.Impact.NONE) {
                 deduplicator.onErasure();

@@ -31,6 +31,7 @@ import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
+import org.uitto.replicated.internal.protocol.ProxyInput.Fenced;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -90,6 +91,7 @@ public final class LeaderTermState<Command, Event, State> {
     private final CommandProposer<Command, Event, State> proposer;
     private final CommandMailboxes<Command> mailboxes;
     private final TransactionExpiry<Command> expiry;
+    private final CommandFences fences;
 
     /** The sessions whose next command waits for a mailbox that it cannot enter. */
     private final Set<LeaderSession> blockedSessions = new LinkedHashSet<>();
@@ -124,12 +126,14 @@ public final class LeaderTermState<Command, Event, State> {
         this.slowHandlers = new SlowHandlerLogger(setup.context());
         this.effects = new EffectRunner<>(
                 replies, deliveries, entities, mailboxes::release, slowHandlers, setup.context()::getLog);
+        this.fences = new CommandFences(entities);
         this.proposer = new CommandProposer<>(
                 uncommitted.state(),
                 machine,
                 setup,
                 time,
                 deduplicator,
+                fences,
                 mailboxes,
                 waiting,
                 confirmations,
@@ -370,6 +374,7 @@ public final class LeaderTermState<Command, Event, State> {
     public boolean handle(LeaderSession session, CommandOrigin origin, Object command) {
         String entityId = entities.addressOf(command).entityId();
         boolean mustWait = session.mustWait(origin.number());
+        Fenced fenced = fences.check(origin, command, entityId);
         if (mailboxes.takesRetry(session, origin)) {
             origin.handling().ended("repeated");
         } else if (!mustWait && deduplicator.isDuplicate(session, origin)) {
@@ -380,15 +385,19 @@ public final class LeaderTermState<Command, Event, State> {
         } else if (isOverloaded()) {
             fail(origin, Failure.OVERLOADED, overloadMessage());
             return true; // Later commands wait until the proxy has retried it or given it up.
+        } else if (fenced != null) {
+            origin.handling().ended("deferred");
+            replies.add(origin.proxy(), fenced);
+            return true; // Likewise.
         } else if (!mustWait && unwrapIfRunning(command) instanceof CodecException unreadable) {
             proposer.reject(session, origin, null, Rejection.of(unreadable));
         } else if (!mustWait
                 && setup.dispute().get().isPresent()
                 && !machine.isAllowedInDispute(proposer.speculative, command, false)) {
             proposer.reject(
-                    queued(session, origin, command, entityId),
+                    accept(session, origin, command, entityId),
                     Rejection.of(setup.dispute().get().orElseThrow()));
-        } else if (mustWait || !dispatch(session, queued(session, origin, command, entityId))) {
+        } else if (mustWait || !dispatch(session, accept(session, origin, command, entityId))) {
             origin.handling().ended("deferred");
             return false;
         }
@@ -397,9 +406,12 @@ public final class LeaderTermState<Command, Event, State> {
     }
 
     @SuppressWarnings("unchecked")
-    private QueuedCommand<Command> queued(
+    private QueuedCommand<Command> accept(
             LeaderSession session, CommandOrigin origin, Object command, @Nullable String entityId) {
-        return new QueuedCommand<>(session, origin, (Command) command, entityId, entities.participantsOf(command));
+        var queued =
+                new QueuedCommand<>(session, origin, (Command) command, entityId, entities.participantsOf(command));
+        fences.raise(queued);
+        return queued;
     }
 
     /** A leader that does not run a part of a shared log lacks its classes, which says nothing about the command. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.pattern.StatusReply;
@@ -32,7 +33,7 @@ import org.uitto.replicated.internal.protocol.ErrorCode;
 /** One call of {@link Transactions#call} or {@link Transactions#read}. Its steps follow each other on any thread. */
 final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     private static final Logger LOG = LoggerFactory.getLogger(ProcedureCaller.class);
-    private static final Duration VIEW_RETRY_DELAY = Duration.ofMillis(100);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /** The calls of one class that start with one type. With several logs, that type may depend on the fields. */
     record Kind(Class<?> procedure, EntityTypeKey<?> firstType) {}
@@ -119,19 +120,27 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
             var unused = result.whenComplete(
                     (value, failure) -> sent.toCompletableFuture().cancel(false));
         }
-        sent.whenCompleteAsync(
+        await(sent, this::onFailure);
+    }
+
+    private void await(CompletionStage<TransactionOutcome> stage, Consumer<Throwable> onFailure) {
+        stage.whenCompleteAsync(
                 (outcome, failure) -> {
                     try {
                         if (failure == null) {
                             onOutcome(outcome);
                         } else {
-                            onFailure(StageFailures.causeOf(failure));
+                            onFailure.accept(StageFailures.causeOf(failure));
                         }
                     } catch (RuntimeException e) {
                         result.completeExceptionally(e);
                     }
                 },
                 client.callbacks);
+    }
+
+    private boolean hasTimeToRetry() {
+        return deadline.remaining().compareTo(RETRY_DELAY.multipliedBy(2)) > 0;
     }
 
     @Override
@@ -182,8 +191,9 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
             types = List.copyOf(more);
             send();
         } else if (outcome.kind() == TransactionOutcome.Kind.RUNNING) {
-            HeldCall.outcomeOf(client, outcome, procedure.getClass().getName(), deadline.remaining(), result)
-                    .whenCompleteAsync(this::onHeldOutcome, client.callbacks);
+            await(
+                    HeldCall.outcomeOf(client, outcome, procedure.getClass().getName(), deadline.remaining(), result),
+                    this::onHeldFailure);
         } else if (outcome.kind() == TransactionOutcome.Kind.FALLBACK) {
             runHere("the replica's release cannot run it: " + text);
         } else {
@@ -193,18 +203,9 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     }
 
     /** A read has no effect, so it starts again after the failure of its node. */
-    private void onHeldOutcome(TransactionOutcome outcome, @Nullable Throwable failure) {
-        Throwable cause = failure == null ? null : StageFailures.causeOf(failure);
-        if (cause == null) {
-            try {
-                onOutcome(outcome);
-            } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-            }
-        } else if (cause instanceof ChunkReader.Failure scan
-                && scan.isTemporary
-                && deadline.remaining().compareTo(VIEW_RETRY_DELAY.multipliedBy(2)) > 0) {
-            client.node.schedule(VIEW_RETRY_DELAY, this::send);
+    private void onHeldFailure(Throwable cause) {
+        if (cause instanceof ChunkReader.Failure scan && scan.isTemporary && hasTimeToRetry()) {
+            client.node.schedule(RETRY_DELAY, this::send);
         } else {
             result.completeExceptionally(
                     HeldCall.explain(cause, procedure.getClass().getName()));
@@ -237,8 +238,8 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
             send();
         } else if (cause instanceof ReplicationException.ViewUnavailable view
                 && view.isBuilding()
-                && deadline.remaining().compareTo(VIEW_RETRY_DELAY.multipliedBy(2)) > 0) {
-            client.node.schedule(VIEW_RETRY_DELAY, this::send);
+                && hasTimeToRetry()) {
+            client.node.schedule(RETRY_DELAY, this::send);
         } else if (ErrorCode.of(cause) == ErrorCode.OTHER
                 && cause instanceof ReplicationException.Rejected
                 && !client.typesOfCalls.containsKey(kind())) {

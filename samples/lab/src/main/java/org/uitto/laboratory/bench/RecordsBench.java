@@ -161,8 +161,8 @@ final class RecordsBench implements Benchmark {
     }
 
     private void export() throws InterruptedException, ExecutionException {
-        int exported = get(EntityInspection.exportOf(run.client(), UserRecord.KEY)
-                .states()
+        int exported = get(EntityInspection.scanOf(run.client(), List.of(UserRecord.KEY))
+                .resuming()
                 .runFold(0, (sum, page) -> sum + page.lines().size() - page.omissionCount(), run.client()));
         requireCount("the export", exported);
     }

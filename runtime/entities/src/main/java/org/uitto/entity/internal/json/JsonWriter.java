@@ -2,10 +2,11 @@ package org.uitto.entity.internal.json;
 
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Calendar;
-import java.util.Collections;
 import java.util.Date;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -34,18 +35,21 @@ import org.uitto.kryo.internal.ScalaClasses;
 public final class JsonWriter {
     private static final int MAX_DEPTH = 200;
 
-    private record Part(@Nullable Object value, DeclaredType declared) {
-        Part(@Nullable Object value) {
-            this(value, DeclaredType.UNKNOWN);
-        }
-    }
+    private record Part(@Nullable Object value, DeclaredType declared) {}
+
+    /** @param label its name as JSON, with the colon */
+    private record LabeledField(String label, FieldModel model) {}
 
     private final StringBuilder json = new StringBuilder();
-    private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final List<Object> enclosing = new ArrayList<>();
+
+    /** The classes that have turned out to be written as objects. */
+    private final Map<Class<?>, List<LabeledField>> objects = new IdentityHashMap<>();
 
     private final int maxLength;
 
-    private JsonWriter(int maxLength) {
+    /** Creates a writer for many {@linkplain #toLine lines} of at most about {@code maxLength} characters. Not thread-safe. */
+    public JsonWriter(int maxLength) {
         this.maxLength = maxLength;
     }
 
@@ -72,17 +76,18 @@ public final class JsonWriter {
         return writer.json.toString();
     }
 
-    /** Writes an object with these fields, one of which names the class of another. */
-    public static String toLine(Map<String, Object> fields, int maxLength) {
-        JsonWriter writer = new JsonWriter(maxLength);
-        writer.writeObject(fields, writer::writeRoot);
-        return writer.json.toString();
+    /** Writes an object with these fields, one of which names the class of another. The next call reuses the result. */
+    public StringBuilder toLine(Map<String, Object> fields) {
+        json.setLength(0);
+        enclosing.clear();
+        writeObject(fields, this::writeRoot);
+        return json;
     }
 
     private void writeRoot(@Nullable Object value) {
         write(
                 value,
-                value == null
+                value == null || value instanceof String || value instanceof Long
                         ? DeclaredType.UNKNOWN
                         : DeclaredType.of(
                                 value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass()));
@@ -98,6 +103,8 @@ public final class JsonWriter {
         requireRoom(1);
         if (value instanceof String text) {
             writeString(text);
+        } else if (value instanceof Integer || value instanceof Long) {
+            json.append(((Number) value).longValue());
         } else if (value == null || value instanceof Boolean || isJsonNumber(value)) {
             json.append(value);
         } else if (value instanceof Done) { // The stored form of a null state.
@@ -112,14 +119,25 @@ public final class JsonWriter {
             write(ByteString.fromByteBuffer(buffer.duplicate()), declared);
         } else if (value instanceof byte[] bytes) {
             writeString(Base64.getEncoder().encodeToString(bytes));
-        } else if (enclosing.size() < MAX_DEPTH && enclosing.add(value)) {
+        } else if (enclosing.size() < MAX_DEPTH && !isEnclosing(value)) {
+            enclosing.add(value);
             writeComposite(value, declared);
-            enclosing.remove(value);
-        } else if (!enclosing.contains(value) && maxLength < Integer.MAX_VALUE) {
+            enclosing.remove(enclosing.size() - 1);
+        } else if (!isEnclosing(value) && maxLength < Integer.MAX_VALUE) {
             throw new IllegalArgumentException("its objects are nested more than " + MAX_DEPTH + " levels deep");
         } else {
             writeString("(cyclic or too deeply nested)");
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A cycle is one of references.
+    private boolean isEnclosing(Object value) {
+        for (int i = 0; i < enclosing.size(); i++) {
+            if (enclosing.get(i) == value) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isJsonNumber(Object value) {
@@ -129,6 +147,11 @@ public final class JsonWriter {
     }
 
     private void writeComposite(Object value, DeclaredType declared) {
+        List<LabeledField> fields = objects.get(value.getClass());
+        if (fields != null) {
+            writeFields(value, declared, fields);
+            return;
+        }
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
         CollectionContents contents = CollectionContents.of(value);
         String text = contents == null ? textOf(value) : null;
@@ -138,7 +161,6 @@ public final class JsonWriter {
             writeString(text);
         } else if (contents != null && contents.isMap()) {
             writeMap(contents, declared);
-
         } else if (contents != null) {
             writeArray(contents.items(), item -> write(item, declared.argument(0, 1)));
         } else if (type.isArray()) {
@@ -146,7 +168,7 @@ public final class JsonWriter {
                     IntStream.range(0, Array.getLength(value))::iterator,
                     (Integer i) -> write(Array.get(value, i), DeclaredType.UNKNOWN));
         } else {
-            writeObject(fieldsOf(value, declared), part -> write(part.value, part.declared));
+            writeFields(value, declared, objects.computeIfAbsent(type, JsonWriter::fieldsOf));
         }
     }
 
@@ -154,22 +176,37 @@ public final class JsonWriter {
         return value instanceof Enum && declared.raw().isInterface();
     }
 
-    private static Map<String, Part> fieldsOf(Object value, DeclaredType declared) {
-        List<FieldModel> fields = ClassModel.of(value.getClass()).serializedFields();
-        Map<String, Part> parts = new LinkedHashMap<>();
+    private static List<LabeledField> fieldsOf(Class<?> type) {
+        Set<String> names =
+                new HashSet<>(Throwable.class.isAssignableFrom(type) ? Set.of("message", "cause") : Set.of());
+        List<LabeledField> fields = new ArrayList<>();
+        for (FieldModel field : ClassModel.of(type).serializedFields()) { // One of a superclass may have the same name.
+            StringBuilder label = new StringBuilder();
+            appendString(label, names.add(field.name()) ? field.name() : field.qualifiedName());
+            fields.add(new LabeledField(label + ":", field));
+        }
+        return fields;
+    }
+
+    private void writeFields(Object value, DeclaredType declared, List<LabeledField> fields) {
+        int start = json.length();
         if (fields.isEmpty() || value.getClass() != declared.raw()) {
-            parts.put("@class", new Part(value.getClass().getName()));
+            writeField(start, "\"@class\":", value.getClass().getName(), DeclaredType.UNKNOWN);
         }
         if (value instanceof Throwable exception) {
-            parts.put("message", new Part(exception.getMessage()));
-            parts.put("cause", new Part(exception.getCause()));
+            writeField(start, "\"message\":", exception.getMessage(), DeclaredType.UNKNOWN);
+            writeField(start, "\"cause\":", exception.getCause(), DeclaredType.UNKNOWN);
         }
-        for (FieldModel field : fields) { // One of a superclass may have the same name.
-            parts.put(
-                    parts.containsKey(field.name()) ? field.qualifiedName() : field.name(),
-                    new Part(field.read(value), field.declaredType()));
+        for (LabeledField field : fields) {
+            writeField(start, field.label, field.model.read(value), field.model.declaredType());
         }
-        return parts;
+        json.append('}');
+    }
+
+    /** @param start the position of the object, which its first field opens */
+    private void writeField(int start, String label, @Nullable Object value, DeclaredType declared) {
+        json.append(json.length() == start ? '{' : ',').append(label);
+        write(value, declared);
     }
 
     /** Returns null unless the value is written as a string. An application's {@code toString} may omit anything, so it is not called. */

@@ -40,6 +40,7 @@ public final class ExportWriter {
     private final KryoCodec codec;
     private final long pageId;
     private final StringBuilder text = new StringBuilder();
+    private final JsonWriter json = new JsonWriter(MAX_LINE_CHARS);
     private int omissionCount;
 
     /** The entity type that each line names; empty for none. */
@@ -190,6 +191,6 @@ public final class ExportWriter {
     }
 
     private void add(Map<String, Object> line) {
-        text.append(JsonWriter.toLine(line, MAX_LINE_CHARS)).append('\n');
+        text.append(json.toLine(line)).append('\n');
     }
 }

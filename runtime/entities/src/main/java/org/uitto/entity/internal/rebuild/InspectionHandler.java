@@ -116,8 +116,9 @@ final class InspectionHandler {
         }
         for (HistoryEntry entry : page.entries()) {
             entry.events()
-                    .forEach(event ->
-                            lines.add(JsonWriter.toLine(fieldsOf(event, entry.timeMillis()), Integer.MAX_VALUE)));
+                    .forEach(event -> lines.add(new JsonWriter(Integer.MAX_VALUE)
+                            .toLine(fieldsOf(event, entry.timeMillis()))
+                            .toString()));
         }
         return new Reply(Status.FOUND, lines.toString(), page.isLast() ? Optional.empty() : Optional.of(page.next()));
     }

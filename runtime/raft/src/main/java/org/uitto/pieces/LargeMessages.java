@@ -32,6 +32,7 @@ public final class LargeMessages implements Extension {
     /** The setting for the maximum size of a command, or of its events and reply, when chunking is available. */
     public static final String MAX_BYTES = "uitto.pieces.max-bytes";
 
+    private static final String MAX_REPLY_BYTES = "uitto.replica.max-answer-bytes";
     private static final ExtensionId ID = new ExtensionId();
 
     /**
@@ -128,6 +129,17 @@ public final class LargeMessages implements Extension {
     /** Returns the limit for a message whose size Uitto bounds itself, so that {@link #MAX_BYTES} does not apply. */
     public SizeLimit transportLimit() {
         return transportLimit;
+    }
+
+    /** Returns the limit for a reply that is sent whole. */
+    public SizeLimit unchunkedReplyLimit() {
+        return new SizeLimit(
+                system.settings().config().getBytes(MAX_REPLY_BYTES).intValue(), MAX_REPLY_BYTES);
+    }
+
+    /** Returns the limit for a reply that may be sent in chunks. */
+    public SizeLimit replyLimit() {
+        return atLeast(unchunkedReplyLimit());
     }
 
     /** Returns the larger of {@code whole}, the limit for an unchunked message, and the limit for a chunked one. */

@@ -82,7 +82,7 @@ final class CallExpansion {
 
     private Expansion commit(@Nullable Object result) {
         int resultStep = writes.stepOf(result);
-        byte[] encoded = TransactionKey.encode(result, client.resultsOnReplicas);
+        byte[] encoded = client.sendable(TransactionKey.encode(result, client.resultsOnReplicas));
         if (writes.steps.isEmpty() && call.key().isEmpty()) {
             return Expansion.of(TransactionOutcome.result(encoded, List.of()));
         }

@@ -284,7 +284,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
         if (result.isDone()) {
             throw new CancellationException();
         }
-        var unused = TransactionKey.encode(value, client.results); // A replica would refuse an unserializable result.
+        var unused = client.sendable(TransactionKey.encode(value, client.results)); // Refuses what a replica would.
         return value;
     }
 

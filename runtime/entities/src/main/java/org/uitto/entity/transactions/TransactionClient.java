@@ -28,6 +28,8 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.SizeLimit;
+import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.idempotency.ResultCodec;
 import org.uitto.replicated.internal.part.TransactionCounters;
@@ -71,6 +73,7 @@ final class TransactionClient implements Extension {
 
     final EntityTurns turns;
     final Executor callbacks;
+    private final SizeLimit resultLimit;
     private final ActorRef<Object> noReplyTo;
     private final BiConsumer<CompletableFuture<?>, Duration> waiter;
 
@@ -87,6 +90,7 @@ final class TransactionClient implements Extension {
         this.sender = new TransactionSender(node, defaultTimeout);
         this.results = new ResultCodec(system);
         this.resultsOnReplicas = new ResultCodec(system);
+        this.resultLimit = LargeMessages.get(system).replyLimit();
         this.kryo = KryoCodec.get(system);
         this.procedures = new ProcedureCodec(kryo);
         this.counters = TransactionCounters.of(system);
@@ -107,6 +111,7 @@ final class TransactionClient implements Extension {
         this.sender = shared.sender;
         this.results = shared.results;
         this.resultsOnReplicas = shared.resultsOnReplicas;
+        this.resultLimit = shared.resultLimit;
         this.kryo = shared.kryo;
         this.procedures = shared.procedures;
         this.counters = shared.counters;
@@ -193,6 +198,15 @@ final class TransactionClient implements Extension {
     static ReplicationException interruptedBeforeCommit() {
         return new ReplicationException.NotLeader(
                 "This call of the transaction had no effect, because its thread was interrupted before the commit.");
+    }
+
+    /** Returns the encoded result of a procedure. Throws unless it could be sent, so that the place of the run makes no difference. */
+    byte[] sendable(byte[] result) {
+        if (result.length > resultLimit.maxBytes()) {
+            throw new IllegalStateException("The procedure had no effect, because its result has " + result.length
+                    + " bytes; " + resultLimit.inWords() + ".");
+        }
+        return result;
     }
 
     /** Returns the cause of a failed request that changes nothing. */

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Key;
+import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.Sequence;
 import org.uitto.entity.transactions.Clinic.Owner;
@@ -257,6 +258,12 @@ public class ProceduresTest {
         assertThrows(InvalidArgumentException.class, () -> transactions.call(new Inner()));
         assertThrows(InvalidArgumentException.class, () -> transactions.call(new WithThread(Thread.currentThread())));
         assertRefused("must be serializable", failureAfterWrite(tx -> Thread.currentThread()));
+    }
+
+    @Test
+    void refusesAResultThatCannotBeSent() {
+        assertRefused("uitto.pieces.max-bytes", failureAfterWrite(tx -> new byte[9 << 20]));
+        assertRefused("in a record of your own", failureAfterWrite(tx -> List.of(new ViewRow<>("id", Key.of(1), ""))));
     }
 
     @Test

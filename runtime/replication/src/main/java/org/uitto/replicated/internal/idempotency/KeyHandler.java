@@ -48,7 +48,6 @@ final class KeyHandler {
     /** The total size of the latest commands that are kept although they exceed {@link GroupKeys#COMMAND_SIZE_SETTING}. */
     private static final int MAX_LARGE_BYTES = 16 << 20;
 
-    private static final String REPLY_SETTING = "uitto.replica.max-answer-bytes";
     private static final byte[] NO_REPLY = {};
 
     private record LargeCommand(String entityId, RowKey row, long expiresAtMillis, int lengthBytes) {}
@@ -85,14 +84,7 @@ final class KeyHandler {
                 .config()
                 .getBytes(GroupKeys.COMMAND_SIZE_SETTING)
                 .intValue();
-        this.replyLimit = LargeMessages.get(context.system())
-                .atLeast(new SizeLimit(
-                        context.system()
-                                .settings()
-                                .config()
-                                .getBytes(REPLY_SETTING)
-                                .intValue(),
-                        REPLY_SETTING));
+        this.replyLimit = LargeMessages.get(context.system()).replyLimit();
         this.maxKeptBytes =
                 maxCommandBytes == 0 ? 0 : Math.max(maxCommandBytes, Math.min(replyLimit.maxBytes(), MAX_LARGE_BYTES));
         this.codec = new ValueCodec(context.system());

@@ -19,8 +19,6 @@ import org.uitto.replicated.internal.proxy.AskFailure;
 
 /** Sends the outcome of a stashed command directly to its caller, because its proxy counts it as done. Not thread-safe. */
 public final class StashedAsks {
-    private static final String MAX_REPLY_BYTES = "uitto.replica.max-answer-bytes";
-
     private final StateMachineContext context;
     private final ValueCodec codec;
     private final ErrorReplies errors;
@@ -69,21 +67,15 @@ public final class StashedAsks {
                 // An ask takes the first of the two that its release can read.
                 steps.add(index, new Step.Callback(() -> reply.replyTo().tell(error), false));
             }
-        } else if (lengthBytes > unchunkedLimit().maxBytes()) {
-            steps.add(
-                    send); // The reply stays, to be stored with the key. An ask takes one of the two, and remoting may
-            // drop the first.
+        } else if (lengthBytes > messages.unchunkedReplyLimit().maxBytes()) {
+            // The reply stays, to be stored with the key. An ask takes one of the two, and remoting may drop the first.
+            steps.add(send);
         }
         return decision.withSteps(steps);
     }
 
-    private SizeLimit unchunkedLimit() {
-        return new SizeLimit(
-                context.system().settings().config().getBytes(MAX_REPLY_BYTES).intValue(), MAX_REPLY_BYTES);
-    }
-
     private int lengthOf(Object reply, LargeMessages messages) {
-        SizeLimit limit = messages.atLeast(unchunkedLimit());
+        SizeLimit limit = messages.replyLimit();
         try {
             int lengthBytes = codec.writeReply(reply, limit).length;
             if (lengthBytes > limit.maxBytes()) {

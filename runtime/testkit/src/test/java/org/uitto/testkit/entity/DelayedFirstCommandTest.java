@@ -137,11 +137,11 @@ class DelayedFirstCommandTest {
         simulate(log, (run, leader) -> {
             change(run, Mode.STASH);
             assertFails(TimeoutException.class, run, orderOnce(run, SHORT));
-            change(run, Mode.THROW);
             if (hasFailover) {
                 run.cluster().restart(leader);
                 run.settle();
             }
+            change(run, Mode.THROW);
 
             assertFails(ReplicationException.UnknownOutcome.class, run, orderOnce(run, LONG));
             assertFails(

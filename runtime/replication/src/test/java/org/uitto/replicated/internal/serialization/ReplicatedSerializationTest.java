@@ -242,21 +242,6 @@ class ReplicatedSerializationTest {
                         153,
                         ascii("pekko://s@h:1/user/p~v4~v3#1") + "09" + "05" + "8700" + "ac02" + "01" + "01" + "02"
                                 + "03" + "010203"),
-                Arguments.of(
-                        new CommandBatch(
-                                ref(),
-                                new BatchHeader(9, 5, 7, 300, 299, true).withMark(4),
-                                new SerializedCommands(2, bytes)),
-                        153,
-                        REF + "09" + "05" + "07" + "ac02" + "01" + "01" + "02" + "03" + "010203" + "01" + "010104"),
-                Arguments.of(
-                        new ProxyInput.CommandResults(List.of(new ProxyInput.Fenced(3, 7, 4)), 9),
-                        156,
-                        "09" + "01" + "0307" + "05" + "04"),
-                Arguments.of(
-                        new LeaderInfo(0, Optional.empty(), List.of(), false, Optional.empty(), 8),
-                        144,
-                        "000000" + "03" + "0100" + "0200" + "0300"),
                 Arguments.of(new ProxyInput.RequestAcknowledgement(5, 9, 300, true), 497, "05" + "09" + "ac02" + "01"),
                 Arguments.of(
                         new ReplicaInput.Acknowledgement(9, 300, BitSet.valueOf(new long[] {6})),
@@ -446,6 +431,24 @@ class ReplicatedSerializationTest {
         assertThrows(
                 KryoSerializationException.class,
                 () -> KryoCodec.get(KIT.system()).toBytes(local));
+    }
+
+    @Test
+    void marksFollowTheLayoutOfVersion7() throws KryoSerializationException {
+        BatchHeader marked = new BatchHeader(9, 5, 7, 300, 299, true).withMark(4);
+
+        check.golden(
+                new CommandBatch(ref(), marked, new SerializedCommands(1, ByteString.fromInts(3))),
+                153,
+                REF + "09" + "05" + "07" + "ac02" + "01" + "01" + "01" + "0103" + "01" + "010104");
+        check.golden(
+                new ProxyInput.CommandResults(List.of(new ProxyInput.Fenced(3, 7, 4)), 9),
+                156,
+                "09" + "01" + "0307" + "05" + "04");
+        check.golden(
+                new LeaderInfo(0, Optional.empty(), List.of(), false, Optional.empty(), 8),
+                144,
+                "000000" + "03" + "0100" + "0200" + "0300");
     }
 
     @Test

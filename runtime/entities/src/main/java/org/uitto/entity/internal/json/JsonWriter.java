@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Calendar;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ public final class JsonWriter {
     private final List<Object> enclosing = new ArrayList<>();
 
     /** The classes that have turned out to be written as objects. */
-    private final Map<Class<?>, List<LabeledField>> objects = new IdentityHashMap<>();
+    private final Map<Class<?>, List<LabeledField>> objects = new HashMap<>();
 
     private final int maxLength;
 

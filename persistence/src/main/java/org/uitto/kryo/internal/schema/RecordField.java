@@ -10,6 +10,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -30,6 +31,9 @@ public record RecordField(
         Kind kind,
         MethodHandle getter,
         @Nullable Object absent) {
+    /** Kryo has another encoding for ASCII of up to 32 characters. */
+    private static final int MIN_LONG_TEXT = 64;
+
     private static final Map<Class<?>, Object> EMPTY = Map.of(
             Optional.class,
             Optional.empty(),
@@ -114,9 +118,22 @@ public record RecordField(
             case LONG -> output.writeVarLong((long) getter.invokeExact(from), false);
             case FLOAT -> output.writeFloat((float) getter.invokeExact(from));
             case DOUBLE -> output.writeDouble((double) getter.invokeExact(from));
-            case STRING -> output.writeString((String) getter.invokeExact(from));
+            case STRING -> writeString(output, (String) getter.invokeExact(from));
             case OBJECT -> kryo.writeClassAndObject(output, (Object) getter.invokeExact(from));
         }
+    }
+
+    /** Writes the bytes of {@link Output#writeString}, which copies a long text one character at a time. */
+    static void writeString(Output output, @Nullable String text) {
+        if (text != null && text.length() >= MIN_LONG_TEXT) {
+            byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
+            if (new String(bytes, StandardCharsets.ISO_8859_1).equals(text)) {
+                output.writeVarIntFlag(true, bytes.length + 1, true);
+                output.writeBytes(bytes);
+                return;
+            }
+        }
+        output.writeString(text);
     }
 
     public @Nullable Object read(Kryo kryo, Input input) {

@@ -155,6 +155,14 @@ final class NotebookCluster extends SimulatedCluster {
         updated.forEach(node -> update(node, next));
     }
 
+    /** Gives the nodes and the client these settings at their next start. */
+    void configure(String hocon) {
+        var next = world().boot(
+                        SimulationConfig.of(ConfigFactory.parseString(hocon).withFallback(Notebook.REGISTRATIONS)));
+        nodes().forEach(node -> update(node, next));
+        update(CLIENT, next);
+    }
+
     void restartAll() {
         nodes().forEach(this::restart);
         settle();

@@ -39,7 +39,15 @@ public interface KeyValueStore extends AutoCloseable {
      * from later checkpoints. Views from before the last write or clip would retain that data, so they are closed. This rewrites
      * files: pass many keys at once.
      */
-    void purge(List<byte[]> keys);
+    default void purge(List<byte[]> keys) {
+        startPurge(keys).run();
+    }
+
+    /**
+     * Starts a {@link #purge}, and returns the rest of it, whose time grows with the data. Another thread may run that, during any
+     * call but {@link #checkpoint} and the rest of another purge.
+     */
+    Runnable startPurge(List<byte[]> keys);
 
     /** Closes all views, and deletes the working copy once the calls in progress have returned. Idempotent, and does not block. */
     @Override

@@ -27,6 +27,11 @@ public interface StoreProvider {
     /** Returns the executor for all other blocking calls. It may run tasks concurrently. */
     Executor writeExecutor();
 
+    /** Returns the executor for purges, which may block it for hours. */
+    default Executor purgeExecutor() {
+        return writeExecutor();
+    }
+
     /** Returns the reason why stored state must not grow, if the disk is nearly full. Does not block. */
     Optional<String> diskShortage();
 

@@ -1,11 +1,14 @@
 package org.uitto.store.internal;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
@@ -37,9 +40,10 @@ public final class WorkingCopy {
     private final AtomicInteger dropCount = new AtomicInteger();
 
     // Only for tasks.
-    private final List<byte[]> keysToPurge = new ArrayList<>();
+    private final Set<byte[]> keysToPurge = new TreeSet<>(Arrays::compareUnsigned);
     private boolean isClipped;
     private @Nullable StoreException failure;
+    private CompletableFuture<Void> lastPurge = CompletableFuture.completedFuture(null);
 
     public WorkingCopy(StoreProvider provider, String group) {
         this.provider = provider;
@@ -174,21 +178,33 @@ public final class WorkingCopy {
         closeIfUnused(Objects.requireNonNull(earlier));
     }
 
-    public void purgeAtCheckpoint(byte[] key) {
-        keysToPurge.add(key);
+    /** Adds the keys that start with {@code prefix} to the next purge. */
+    public void purgeLater(byte[] prefix) {
+        keysToPurge.add(prefix);
     }
 
     /** Removes erased data from the files, and clipped data, which another group may have to erase. */
     public void purge() {
-        if (isClipped || !keysToPurge.isEmpty()) {
-            store().purge(List.copyOf(keysToPurge));
-            keysToPurge.clear();
-            isClipped = false;
+        startPurge().ifPresent(Runnable::run);
+    }
+
+    /** Like {@link #purge}, but later tasks do not wait for it. They must take no checkpoint before it has succeeded. */
+    public CompletableFuture<Void> purgeInBackground() {
+        startPurge().ifPresent(rest -> lastPurge = lastPurge.thenRunAsync(rest, provider.purgeExecutor()));
+        return lastPurge;
+    }
+
+    private Optional<Runnable> startPurge() {
+        if (!isClipped && keysToPurge.isEmpty()) {
+            return Optional.empty();
         }
+        Runnable rest = store().startPurge(List.copyOf(keysToPurge));
+        keysToPurge.clear();
+        isClipped = false;
+        return Optional.of(rest);
     }
 
     public List<StoreFile> checkpoint(String folder) {
-        purge();
         return store().checkpoint(folder);
     }
 

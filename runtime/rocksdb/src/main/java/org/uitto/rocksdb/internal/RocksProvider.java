@@ -45,6 +45,7 @@ public final class RocksProvider implements StoreProvider {
     private final RocksOptions options;
     private final ExecutorService readers = pool("read", READ_THREADS);
     private final ExecutorService writers = pool("write", WRITE_THREADS);
+    private final ExecutorService purgers = pool("purge", WRITE_THREADS);
     private final ScheduledExecutorService monitor = Executors.newSingleThreadScheduledExecutor(threads("monitor"));
     private final ReferenceCount references = new ReferenceCount("The disk store", writers::shutdown);
     private final Set<RocksStore> stores = ConcurrentHashMap.newKeySet();
@@ -181,6 +182,11 @@ public final class RocksProvider implements StoreProvider {
     }
 
     @Override
+    public Executor purgeExecutor() {
+        return purgers;
+    }
+
+    @Override
     public Optional<String> diskShortage() {
         return directory.shortage();
     }
@@ -206,6 +212,7 @@ public final class RocksProvider implements StoreProvider {
         }
         monitor.shutdown();
         readers.shutdown();
+        purgers.shutdown();
         stores.forEach(RocksStore::close);
         references.release();
         try {

@@ -24,7 +24,7 @@ final class RocksPurge {
 
     private final RocksDB db;
 
-    /** The store must be flushed, and have no snapshot that precedes its last write. */
+    /** The store must be flushed, and have no snapshot that precedes the deletions. Writes may continue. */
     RocksPurge(RocksDB db) {
         this.db = db;
     }
@@ -34,7 +34,8 @@ final class RocksPurge {
         db.pauseBackgroundWork();
         db.continueBackgroundWork();
         compactClipped();
-        for (NavigableSet<byte[]> range : byTable(keys)) {
+        boolean isWhole = keys.stream().anyMatch(key -> key.length == 0);
+        for (NavigableSet<byte[]> range : byTable(isWhole ? List.of(new byte[0]) : keys)) {
             compact(
                     db,
                     range.first(),
@@ -100,7 +101,8 @@ final class RocksPurge {
     /** The bounds are inclusive; null for none. */
     static void compact(RocksDB db, byte @Nullable [] first, byte @Nullable [] last) throws RocksDBException {
         try (CompactRangeOptions options = new CompactRangeOptions()) {
-            options.setExclusiveManualCompaction(true)
+            // Without automatic compactions in between, level 0 would fill up, and RocksDB would stop the writes.
+            options.setExclusiveManualCompaction(false)
                     .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
             db.compactRange(db.getDefaultColumnFamily(), first, last, options);
         }

@@ -143,9 +143,9 @@ final class RocksStore implements KeyValueStore {
     }
 
     @Override
-    public void purge(List<byte[]> keys) {
-        run("purge", db -> {
-            openViews().forEach(view -> view.releaseIfBefore(lastChangeSequenceNumber));
+    public Runnable startPurge(List<byte[]> keys) {
+        openViews().forEach(view -> view.releaseIfBefore(lastChangeSequenceNumber));
+        return () -> run("purge", db -> {
             flush();
             new RocksPurge(db).run(keys);
             startNewManifest();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -221,6 +222,31 @@ class RocksStoreTest {
         assertFails(Kind.CLOSED, () -> old.get(key(0)));
         assertEquals(999, values(current).size());
         assertEquals(values(current), values(provider.open("g", "g/1", files).view()));
+    }
+
+    @Test
+    void writesContinueDuringAPurgeOfAllKeys() throws IOException {
+        fill(1000, "first");
+        store.write(batch -> batch.put(new byte[] {KeyValueStore.SHARED, 1}, bytes("shared;")));
+        store.checkpoint("g/1");
+        fill(1000, "second");
+        store.write(batch -> batch.delete(new byte[] {KeyValueStore.SHARED, 1}));
+        List<String> erased = List.of("first0;", "first999;", "shared;");
+        assertEquals(erased, foundInFiles(erased));
+
+        Runnable rest = store.startPurge(List.of(key(500), new byte[0]));
+        fill(1000, "third");
+        StoreView during = store.view();
+        CompletableFuture<Void> purge = CompletableFuture.runAsync(rest);
+        do {
+            fill(1000, "last");
+        } while (!purge.isDone());
+        purge.join();
+        store.checkpoint("g/1");
+
+        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertEquals(List.of(), foundInFiles(erased)));
+        assertEquals("third0;", values(during).get(0));
+        assertEquals("last999;", values(store.view()).get(999));
     }
 
     /** The MANIFEST has the first and last key of each table. With these long keys, a purge adds little to its size. */

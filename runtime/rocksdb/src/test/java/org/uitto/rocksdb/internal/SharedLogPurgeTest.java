@@ -46,6 +46,8 @@ import org.uitto.replicated.Retirement;
 @Timeout(300)
 class SharedLogPurgeTest {
     private static final String SECRET = "1 Hidden Lane.";
+    private static final String DEFERRING = LINE + "uitto.entities.store = disk\nuitto.erasure.delay = 1 h";
+    private static final String SHORT_DELAY = "uitto.erasure.delay = 500 ms";
 
     @TempDir
     private Path folder = Path.of("");
@@ -114,6 +116,87 @@ class SharedLogPurgeTest {
                     new ErasureStatus(true, List.of()), join(erasure.awaitCompletion(key(KEPT), "victim", TIMEOUT)));
             assertEquals(List.of(), NotebookCluster.filesWith(cluster.folder, SECRET));
             assertEquals(List.of("kept"), events(cluster.system("c"), KEPT));
+        }
+    }
+
+    private static boolean storeHasSecret(NotebookCluster cluster, String node) {
+        return !NotebookCluster.filesWith(cluster.folder.resolve(node + "/journal-store/checkpoints"), SECRET)
+                .isEmpty();
+    }
+
+    /** Erases an entity that is in the stores of {@code nodes}, and takes their snapshots before the purge is due. */
+    private static void eraseAndSnapshot(NotebookCluster cluster, List<String> nodes) {
+        ActorSystem<Void> system = cluster.system("a");
+        add(system, KEPT, "victim", SECRET);
+        add(system, KEPT, "anna", "kept");
+        snapshotEach(cluster, nodes);
+        join(EntityErasure.of(system).erase(key(KEPT), "victim", TIMEOUT));
+        snapshotEach(cluster, nodes);
+        nodes.forEach(node -> assertTrue(storeHasSecret(cluster, node), "The snapshot has purged " + node));
+    }
+
+    private static void snapshotEach(NotebookCluster cluster, List<String> nodes) {
+        nodes.forEach(node -> nodes.forEach(other -> cluster.awaitApplied(node, other)));
+        nodes.forEach(cluster::snapshot);
+    }
+
+    private static void awaitPurged(NotebookCluster cluster) {
+        assertEquals(
+                new ErasureStatus(true, List.of()),
+                join(EntityErasure.of(cluster.system("a")).awaitCompletion(key(KEPT), "victim", TIMEOUT)));
+        assertEquals(List.of(), NotebookCluster.filesWith(cluster.folder, SECRET));
+        assertEquals(List.of("kept"), read(cluster.system("c"), KEPT, "anna"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void aDeferredErasureIsPurgedAfterARestartAndFromAnInstalledSnapshot(String storeOfFollower) {
+        try (NotebookCluster cluster = cluster("cluster", DEFERRING, "a", "b", "c")) {
+            cluster.startAll(ALL);
+            cluster.awaitRunning("c", 3);
+            cluster.stop("c");
+            eraseAndSnapshot(cluster, List.of("a", "b"));
+            String store = "uitto.entities.store = " + storeOfFollower + "\n";
+            cluster.start("c", store, ALL);
+            cluster.awaitApplied("c", "a");
+            cluster.awaitRunning("c", 3);
+            assertEquals(
+                    3,
+                    join(EntityErasure.of(cluster.system("a")).status(key(KEPT), "victim", TIMEOUT))
+                            .outstanding()
+                            .size());
+
+            cluster.stopAll();
+            cluster.start("a", SHORT_DELAY, ALL);
+            cluster.start("b", SHORT_DELAY, ALL);
+            cluster.start("c", store + SHORT_DELAY, ALL);
+
+            awaitPurged(cluster);
+        }
+    }
+
+    /** The node has applied the erasure, so it carries no event that would reveal the data in its files. */
+    @Test
+    void aDeferredErasureWaitsForTheNodeThatNoLongerRunsItsType() {
+        try (NotebookCluster cluster = cluster("cluster", DEFERRING, "a", "b", "c")) {
+            cluster.startAll(ALL);
+            cluster.awaitRunning("c", 3);
+            eraseAndSnapshot(cluster, List.of("a", "b", "c"));
+            cluster.stopAll();
+
+            ActorSystem<Void> system = cluster.start("a", SHORT_DELAY, ALL);
+            cluster.start("b", SHORT_DELAY, ALL);
+            cluster.start("c", SHORT_DELAY, WITHOUT_KEPT);
+            eraseCompletely(system, OTHER, "bert");
+            awaitOnlyOutstanding(system, "c");
+            cluster.start("c", SHORT_DELAY, WITHOUT_KEPT);
+            eraseCompletely(system, OTHER, "cleo");
+            awaitOnlyOutstanding(system, "c");
+            assertTrue(storeHasSecret(cluster, "c"));
+
+            cluster.start("c", SHORT_DELAY, ALL);
+
+            awaitPurged(cluster);
         }
     }
 

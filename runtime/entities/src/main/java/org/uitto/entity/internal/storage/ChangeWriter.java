@@ -101,8 +101,8 @@ public final class ChangeWriter {
     }
 
     private void purge(byte[] erasedKey) {
-        copy.purgeAtCheckpoint(erasedKey);
-        views.purgeAtCheckpoint();
+        copy.purgeLater(erasedKey);
+        views.purgeLater();
     }
 
     private void writeEntities(DiskRecords records, KeyValueStore.Batch batch) {

@@ -286,6 +286,16 @@ public final class DiskStore implements StoredRows.Source {
                 });
     }
 
+    /** Writes the committed state, and removes its erased entities from the files. Later writes do not wait for that. */
+    CompletionStage<Void> purge(EntityTable table) {
+        return write(table, written -> copy.purgeInBackground())
+                .thenCompose(purge -> purge.whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        report(StoreException.of(failure));
+                    }
+                }));
+    }
+
     /** Returns the number of writes so far, none of which has a later state than the committed one. */
     public long submittedWriteCount() {
         return submittedWriteCount;

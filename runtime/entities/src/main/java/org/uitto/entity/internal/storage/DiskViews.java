@@ -19,8 +19,8 @@ public interface DiskViews {
 
     void onWritten();
 
-    /** Makes the next checkpoint purge all rows, because an erased entity's former keys are unknown. */
-    void purgeAtCheckpoint();
+    /** Adds all rows to the next purge, because an erased entity's former keys are unknown. */
+    void purgeLater();
 
     void onClipped(SliceRange kept);
 

@@ -49,6 +49,11 @@ public final class EntityStore implements StateStore<EntityTable> {
     private boolean isRolledOut;
     private int failedCount;
 
+    /** The latest purge that the replica has requested; null if each snapshot must purge. */
+    private @Nullable CompletionStage<?> purge;
+
+    private long purgeIndex;
+
     public EntityStore(EntityTypeKey<?> key, StateMachineContext context, Host host, ReplicaViews views) {
         this.views = views;
         this.key = key;
@@ -215,6 +220,15 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     @Override
+    public CompletionStage<?> purge(EntityTable table, long index) {
+        if (purge == null || index != purgeIndex) {
+            purgeIndex = index;
+            purge = table.disk().store().purge(table);
+        }
+        return purge;
+    }
+
+    @Override
     public CompletionStage<Saved> save(EntityTable table, String folder) {
         DiskStore store = table.disk().store();
         if (!context.hasFourthVersion() && !hasOpenedCheckpoint) {
@@ -229,9 +243,13 @@ public final class EntityStore implements StateStore<EntityTable> {
             });
         }
 
+        boolean mustPurge = purge == null;
         return store.write(table, written -> {
             written.requireComplete();
             store.views.sweep();
+            if (mustPurge) {
+                store.copy.purge();
+            }
             return new Saved(
                     CheckpointedEntities.of(table), folder, store.copy.checkpoint(folder), store.rewriter.progress());
         });

@@ -264,7 +264,7 @@ public final class EntityTable extends Entities implements StoredValues {
                 handover == null ? this : withSplitState(splitState.withHandover(convert.apply(handover))));
     }
 
-    /** Returns a copy whose snapshots have no earlier state or idempotency key of an entity in their files. */
+    /** Returns a copy whose next purge removes the earlier states and idempotency keys of an entity from the files. */
     public EntityTable purging(int slice, String entityId) {
         return isOnDisk()
                 ? with(

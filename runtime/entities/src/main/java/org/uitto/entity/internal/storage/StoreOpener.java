@@ -21,6 +21,9 @@ final class StoreOpener {
 
     EntityTable fromCheckpoint(StateStore.Saved snapshot) {
         store.copy.open(snapshot.folder(), snapshot.files());
+        if (snapshot.hasErasedData()) {
+            store.copy.purgeLater(new byte[0]); // The keys were known only to the store that wrote the files.
+        }
         EntityTable table = ((CheckpointedEntities) snapshot.value()).in(store);
         store.rewriter.resume(snapshot.rewriteProgress());
         return table;

@@ -649,7 +649,7 @@ class RecordRewriterTest {
         }
 
         @Override
-        public void purge(List<byte[]> keys) {
+        public Runnable startPurge(List<byte[]> keys) {
             throw new UnsupportedOperationException();
         }
 

@@ -80,7 +80,7 @@ public final class Rows {
                 : new Rows(rows, stored.with(key, null));
     }
 
-    /** Returns a copy whose snapshots have no removed or replaced value in their files, of any row whose key starts with {@code prefix}. */
+    /** Returns a copy whose next purge leaves no removed or replaced value in the files, of any row whose key starts with {@code prefix}. */
     public Rows purging(RowKey prefix) {
         return stored == null ? this : new Rows(rows, stored.purging(prefix));
     }

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import scala.Option;
@@ -24,9 +25,12 @@ public final class Erasures {
     /** The {@linkplain #indexToPurge index to purge} of an entity that the state still has a copy of. */
     public static final long HELD = Long.MAX_VALUE;
 
+    /** The id of the erasure that {@code LogCommand.RepeatPurge} counts as. */
+    public static final String PURGE_ID = "\0repeated";
+
     private final HashMap<String, Long> indexes;
 
-    /** The erased entities that the handover of a split still has a copy of. */
+    /** The erased entities that the handover of a split, or the files of a shared log's snapshot, still have a copy of. */
     private final HashSet<String> held;
 
     private final long lastIndex;
@@ -55,9 +59,33 @@ public final class Erasures {
         return new Erasures(indexes, held.incl(entityId), lastIndex);
     }
 
+    /** Also holds the entities whose erasure has at least the index that {@code firstIndexes} returns for their id. */
+    public Erasures holdingFrom(ToLongFunction<String> firstIndexes) {
+        Erasures all = this;
+        for (Map.Entry<String, Long> erasure :
+                CollectionConverters.asJava(indexes).entrySet()) {
+            if (erasure.getValue() >= firstIndexes.applyAsLong(erasure.getKey())) {
+                all = all.holding(erasure.getKey());
+            }
+        }
+        return all;
+    }
+
+    /** Returns the lowest index of a held entity for each result of {@code classifier}, which receives their ids. */
+    public Map<String, Long> firstHeldIndexesBy(UnaryOperator<String> classifier) {
+        Map<String, Long> first = new TreeMap<>();
+        CollectionConverters.asJava(held)
+                .forEach(entityId -> first.merge(classifier.apply(entityId), indexOf(entityId), Math::min));
+        return first;
+    }
+
+    public Erasures withoutHeld() {
+        return held.isEmpty() ? this : new Erasures(indexes, NONE.held, lastIndex);
+    }
+
     /** Repeats the erasures, so that snapshots with the copies are purged. The entities have moved, and have no later events here. */
     private Erasures released(long index) {
-        Erasures all = new Erasures(indexes, NONE.held, lastIndex);
+        Erasures all = withoutHeld();
         for (String entityId : CollectionConverters.asJava(held)) {
             all = all.with(entityId, index);
         }
@@ -87,6 +115,13 @@ public final class Erasures {
     /** Returns the index of the latest erasure of any entity; 0 if there is none. */
     public long lastIndex() {
         return lastIndex;
+    }
+
+    /** Returns the highest index of an entity's latest erasure that is below {@code index}; 0 if there is none. */
+    public long lastIndexBefore(long index) {
+        return CollectionConverters.asJava(indexes).values().stream()
+                .filter(each -> each < index)
+                .reduce(0L, Math::max);
     }
 
     /** Returns the index of the latest erasure of {@code entityId}, before which its events are erased; 0 if there is none. */

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.machine;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +20,7 @@ import org.uitto.store.internal.Stores;
 /**
  * Keeps most of a state on disk, if this node's settings say so. The replica loads what commands and events need before
  * it passes them to the {@link StateMachine}. Each method is called on the replica's thread and does not block. The
- * last four methods need a store that {@link #usesDisk}, but a shared log always uses {@link #save}.
+ * methods from {@link #load} on need a store that {@link #usesDisk}, except for the snapshots of a shared log.
  */
 public interface StateStore<State> {
     /**
@@ -47,9 +48,14 @@ public interface StateStore<State> {
     /** The value of a snapshot, and the files in its folder. It has none if the value is the whole state.
      *
      * @param rewriteProgress how far the records in the files have been rewritten; empty if that is unknown
+     * @param hasErasedData for {@link #open}: whether the files may still have erased entities
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Saved(Object value, String folder, List<StoreFile> files, byte[] rewriteProgress) {
+    record Saved(Object value, String folder, List<StoreFile> files, byte[] rewriteProgress, boolean hasErasedData) {
+        public Saved(Object value, String folder, List<StoreFile> files, byte[] rewriteProgress) {
+            this(value, folder, files, rewriteProgress, false);
+        }
+
         public Saved(Object value, String folder, List<StoreFile> files) {
             this(value, folder, files, new byte[0]);
         }
@@ -155,7 +161,16 @@ public interface StateStore<State> {
     /** Like {@link #load}, but blocks. Only a procedure whose reads cannot be foreseen needs that. */
     void loadNow(State state, List<?> commands);
 
-    /** Prepares a snapshot of the committed state. Its files, if any, go into {@code folder}. */
+    /**
+     * Removes the entities that were erased up to {@code index} from the files, while writes continue. Calls with the
+     * same index share one purge. It must have succeeded before the next {@link #save}.
+     */
+    CompletionStage<?> purge(State state, long index);
+
+    /**
+     * Prepares a snapshot of the committed state. Its files, if any, go into {@code folder}. They have no erased entity,
+     * unless the replica calls {@link #purge}: then they may have those after its index.
+     */
     CompletionStage<Saved> save(State state, String folder);
 
     /** Reads a part of the committed state, of bounded size. Equal states and numbers give equal samples: the slice
@@ -166,5 +181,10 @@ public interface StateStore<State> {
     interface Checkpoint {
         /** Returns the schemas of that data. */
         List<ClassShapes> schemas();
+
+        /** Returns the parts of a shared log whose files may have erased entities, each with the lowest index of those. */
+        default Map<String, Long> unpurgedIndexes() {
+            return Map.of();
+        }
     }
 }

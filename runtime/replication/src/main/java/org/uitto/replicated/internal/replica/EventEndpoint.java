@@ -23,6 +23,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.GetErasure;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.replicated.internal.state.CommittedState;
+import org.uitto.replicated.internal.state.PurgeIndex;
 import org.uitto.role.internal.RaftInput;
 
 /**
@@ -39,7 +40,8 @@ final class EventEndpoint {
     private final LogLineageTracker lineage;
     private final @Nullable SharedLog sharedLog;
     private final UnreadErasures unread = new UnreadErasures();
-    private final Runnable repeatPurge;
+    private final PurgeIndex purgeIndex;
+    private final Purger.Requests purgeRequests;
     private @Nullable ActorRef<EventFeed.Input> feed;
     private @Nullable ActorRef<Purger.Input> purger;
     private Erasures sentErasures = Erasures.NONE;
@@ -57,10 +59,11 @@ final class EventEndpoint {
             LongSupplier clock,
             LogLineageTracker lineage,
             @Nullable SharedLog sharedLog,
-            Runnable repeatPurge) {
+            PurgeIndex purgeIndex,
+            Purger.Requests purgeRequests) {
         this.sharedLog = sharedLog;
-
-        this.repeatPurge = repeatPurge;
+        this.purgeIndex = purgeIndex;
+        this.purgeRequests = purgeRequests;
         this.context = context;
         this.raft = raft;
         this.applied = applied;
@@ -138,7 +141,7 @@ final class EventEndpoint {
         feed().tell(new HistoryPurge.SetFilter(new ErasedEventFilter(sentErasures, applied::entityOf)));
         if (purger == null) {
             purger = context.spawn(
-                    Purger.create(new Purger.Parts(context.getSelf(), raft, feed(), repeatPurge)),
+                    Purger.create(new Purger.Parts(context.getSelf(), raft, feed(), purgeRequests)),
                     "purger",
                     DispatcherSelector.sameAsParent());
             context.watch(purger);
@@ -149,7 +152,11 @@ final class EventEndpoint {
     /** Called also when a part of a shared log has started or was retired. */
     void updatePurger() {
         if (purger != null && !applied.isDiscarded()) {
-            purger.tell(new Purger.Erased(sentErasures.lastIndex(), unread.update(applied)));
+            purger.tell(new Purger.Erased(
+                    sentErasures,
+                    Math.min(purgeIndex.get(), sentErasures.lastIndex()),
+                    purgeIndex.defers(),
+                    unread.update(applied)));
         }
     }
 

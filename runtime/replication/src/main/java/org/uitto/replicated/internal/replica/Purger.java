@@ -25,6 +25,7 @@ import org.uitto.journal.JournalScrubber;
 import org.uitto.log.store.LogStore;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.events.EventFeed;
 import org.uitto.replicated.internal.events.HistoryPurge;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
@@ -50,8 +51,14 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     /** The messages of this actor. */
     sealed interface Input extends NoSerializationVerificationNeeded {}
 
-    /** The replica has applied an erasure at {@code index}, or restored a snapshot with it. Only a shared log has {@code unread} ones. */
-    record Erased(long index, List<UnreadErasures.Range> unread) implements Input {}
+    /**
+     * The replica has applied an erasure, or restored a snapshot with one. Only a shared log has {@code unread} ones.
+     *
+     * @param dueIndex the {@link org.uitto.replicated.internal.state.PurgeIndex}
+     * @param defers whether later erasures wait until the leader logs a purge
+     */
+    record Erased(Erasures erasures, long dueIndex, boolean defers, List<UnreadErasures.Range> unread)
+            implements Input {}
 
     /** Completes the reply to a {@link ReplicaInput.GetErasure}. In a shared log it concerns one {@code part}, or all if that is empty. */
     record Report(String part, long appliedIndex, long erasureIndex, ActorRef<ErasureProgress> replyTo)
@@ -59,12 +66,15 @@ final class Purger extends AbstractBehavior<Purger.Input> {
 
     private record Task(Runnable step) implements Input {}
 
-    /** The actors of the replica, and the means to send {@code LogCommand.RepeatPurge} to its group. */
+    /** Two ways to send {@code LogCommand.RepeatPurge} to the replica's group. */
+    record Requests(Runnable always, Runnable ifLeading) {}
+
+    /** The actors of the replica, and its requests for purges. */
     record Parts(
             ActorRef<ReplicaInput> replica,
             ActorRef<RaftInput> raft,
             ActorRef<EventFeed.Input> feed,
-            Runnable repeatPurge) {}
+            Requests requests) {}
 
     /** A step of a purge. Its result is a task for this actor, which runs before the next step. */
     private record Step(String activity, Supplier<CompletionStage<Runnable>> start) {}
@@ -75,7 +85,10 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private final Duration delay;
     private final PurgePacer pacer;
 
-    /** The index of the latest erasure. */
+    private Erasures erasures = Erasures.NONE;
+    private boolean defers;
+
+    /** The index of the latest erasure that is not deferred. */
     private long erasedIndex;
 
     /** The index of the latest erasure that a purge has been started for. */
@@ -125,7 +138,9 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     public Receive<Input> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Erased.class, erased -> {
-                    erasedIndex = erased.index();
+                    erasures = erased.erasures();
+                    erasedIndex = erased.dueIndex();
+                    defers = erased.defers();
                     unread = erased.unread();
                     scheduleIfDue();
                     return this;
@@ -151,7 +166,8 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                 report.erasureIndex(),
                 range.map(found -> Math.min(purgedIndex, found.firstIndex() - 1))
                         .orElse(purgedIndex),
-                range.filter(found -> found.lastIndex() >= erasedIndex)
+                range.filter(found -> found.lastIndex() == UnreadErasures.Range.SUSPENDED
+                                || (found.lastIndex() >= erasedIndex && !hasDeferred()))
                         .map(UnreadErasures.Range::reason)
                         .orElse(activity));
     }
@@ -187,20 +203,37 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private void scheduleIfDue() {
         if (!isBusy && erasedIndex > targetIndex) {
             isBusy = true;
-            Duration wait = pacer.waitAt(platform.nanoTime());
-            activity = wait.equals(delay)
-                    ? "waiting for further erasures (uitto.erasure.delay)"
-                    : "waiting for further erasures for up to " + (wait.toSeconds() + 1)
-                            + " s, so that purges take at most 5 % of its time";
-            timers.startSingleTimer(Task.class, new Task(this::purge), wait);
+            if (defers) {
+                purge(); // The leader has waited, and each further snapshot depends on this purge.
+            } else {
+                timers.startSingleTimer(Task.class, new Task(this::purge), pause());
+            }
         } else if (!isBusy && markLimit() < markIndex) {
             isBusy = true; // The replica has installed the snapshot of a peer that does not run a part.
             run(
                     List.of(step("recording that erased data has returned", this::storeMark, done -> {})),
                     FIRST_RETRY_DELAY);
+        } else if (!isBusy && hasDeferred()) {
+            Duration wait = pause();
+            if (!timers.isTimerActive(REPETITION)) {
+                timers.startSingleTimer(REPETITION, new Task(this::requestRepetition), wait);
+            }
         } else if (!isBusy && needsRepetition() && !timers.isTimerActive(REPETITION)) {
             timers.startSingleTimer(REPETITION, new Task(this::requestRepetition), delay);
         }
+    }
+
+    /** Returns the time until the next purge, and reports it as the activity. */
+    private Duration pause() {
+        Duration wait = pacer.waitAt(platform.nanoTime());
+        activity = wait.equals(delay)
+                ? "waiting for further erasures (uitto.erasure.delay)"
+                : ErasureProgress.pauseOf(wait.toSeconds() + 1);
+        return wait;
+    }
+
+    private boolean hasDeferred() {
+        return erasures.lastIndex() > erasedIndex;
     }
 
     /** Returns whether a part has resumed after the last erasure. The next purge needs a new entry then, because a snapshot does. */
@@ -211,8 +244,8 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     }
 
     private void requestRepetition() {
-        if (needsRepetition()) {
-            parts.repeatPurge().run();
+        if (hasDeferred() || needsRepetition()) {
+            (hasDeferred() ? parts.requests().ifLeading() : parts.requests().always()).run();
             timers.startSingleTimer(REPETITION, new Task(this::requestRepetition), REPETITION_TIMEOUT);
         }
     }
@@ -220,6 +253,13 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private void purge() {
         targetIndex = erasedIndex;
         workNanos = 0;
+        timers.cancel(REPETITION);
+        // Followers and streams may still need the entries just before the one that has started this purge.
+        long logIndex = defers
+                        && targetIndex == erasures.indexOf(Erasures.PURGE_ID)
+                        && unpurged().findAny().isEmpty()
+                ? erasures.lastIndexBefore(targetIndex)
+                : targetIndex;
         run(
                 List.of(
                         step("taking a snapshot", this::takeSnapshot, index -> snapshotIndex = index),
@@ -230,7 +270,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                         step(
                                 "compacting the log",
                                 parts.raft(),
-                                done -> new RaftInput.PurgeLog(targetIndex, snapshotIndex, done)),
+                                done -> new RaftInput.PurgeLog(logIndex, snapshotIndex, done)),
                         step(
                                 "deleting the previous snapshot",
                                 parts.raft(),

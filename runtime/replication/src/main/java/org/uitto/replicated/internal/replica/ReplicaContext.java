@@ -41,6 +41,7 @@ import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.replicated.internal.shared.SharedStateMachine;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
+import org.uitto.replicated.internal.state.PurgeIndex;
 import org.uitto.replicated.internal.state.Snapshotter;
 import org.uitto.replicated.internal.state.StateRestorer;
 import org.uitto.role.GroupStatus;
@@ -153,6 +154,7 @@ final class ReplicaContext<Command, Event, State> {
         this.raft = actor.spawn(setup.raft().apply(fromRaft), PeerTransport.RAFT, setup.raftProps());
         actor.watch(raft); // The replica cannot work without its Raft actor, so it stops with it.
 
+        PurgeIndex purgeIndex = new PurgeIndex(applied, setup.version()::get);
         this.events = new EventEndpoint(
                 actor,
                 raft,
@@ -161,7 +163,8 @@ final class ReplicaContext<Command, Event, State> {
                 setup.clock(),
                 lineage,
                 sharedLog,
-                () -> setup.proxies().apply(setup.consistencyCheck().group()).tell(new LogCommand.RepeatPurge()));
+                purgeIndex,
+                new Purger.Requests(this::requestPurge, () -> execute(this::requestPurgeIfLeading)));
         this.snapshots = new Snapshotter(
                 self,
                 setup.settings(),
@@ -170,7 +173,8 @@ final class ReplicaContext<Command, Event, State> {
                 events::whenRetained,
                 raft::tell,
                 peers.checks(),
-                setup.folders());
+                setup.folders(),
+                purgeIndex);
         this.exchange = new SnapshotExchange(self, peers, snapshots, system.ignoreRef(), raft::tell);
         this.repair = new StateRepair(self, peers, snapshots, exchange, actor, raft::tell);
         if (applied.diskStore().isPresent()) {
@@ -263,6 +267,17 @@ final class ReplicaContext<Command, Event, State> {
 
     void completeTransfers(TransferOutcome.Result result) {
         requests.onTransferEnded(new TransferOutcome(result, leader.node()));
+    }
+
+    /** Thread-safe. */
+    private void requestPurge() {
+        setup.proxies().apply(setup.consistencyCheck().group()).tell(new LogCommand.RepeatPurge());
+    }
+
+    private void requestPurgeIfLeading() {
+        if (leader.node().equals(Optional.of(setup.self()))) {
+            requestPurge();
+        }
     }
 
     private void requestSnapshot() {

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.replica;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -50,6 +51,11 @@ record ReplicaPartHost(ReplicaContext<?, ?, ?> replica) implements PartHost {
     @Override
     public long snapshotIndex() {
         return replica.snapshots.storedIndex();
+    }
+
+    @Override
+    public Map<String, Long> restoredUnpurgedIndexes() {
+        return replica.restorer.unpurgedIndexes();
     }
 
     @Override

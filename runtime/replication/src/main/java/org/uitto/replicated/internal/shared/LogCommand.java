@@ -20,7 +20,7 @@ public sealed interface LogCommand {
         }
     }
 
-    /** Makes all replicas purge their disks again. It is its own event, and counts as an erasure. */
+    /** Makes all replicas purge their disks; before protocol version 8, only to repeat a purge. It is its own event, and counts as an erasure. */
     record RepeatPurge() implements LogCommand, KryoSerializable {}
 
     /** The removal of a part, which counts as an erasure. */

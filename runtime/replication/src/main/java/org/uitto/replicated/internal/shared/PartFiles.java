@@ -71,7 +71,7 @@ final class PartFiles {
     }
 
     /** Returns the snapshot of one part, in a folder that the caller must {@link #delete}. */
-    CompletionStage<Saved> open(Row row, Object value, byte[] rewriteProgress) {
+    CompletionStage<Saved> open(Row row, Object value, byte[] rewriteProgress, boolean hasErasedData) {
         List<StoreFile> files = of(row);
         Deque<String> sources = folders;
 
@@ -84,7 +84,7 @@ final class PartFiles {
                         store.link(sourceOf(store, sources, file), file.name(), folder, plain.name());
                         own.add(plain);
                     }
-                    return new Saved(value, folder, own, rewriteProgress);
+                    return new Saved(value, folder, own, rewriteProgress, hasErasedData);
                 })
                 .whenComplete((saved, failure) -> {
                     if (failure != null) {

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.shared;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -9,6 +10,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 
@@ -35,6 +37,9 @@ public interface PartHost {
 
     /** Returns the index of the latest snapshot that was restored or stored; 0 without any. */
     long snapshotIndex();
+
+    /** Returns the {@link StateStore.Checkpoint#unpurgedIndexes} of the snapshot that was restored last. */
+    Map<String, Long> restoredUnpurgedIndexes();
 
     /**
      * Passes on the applied events of {@code parts} after the latest snapshot, in order and on the replica's thread.

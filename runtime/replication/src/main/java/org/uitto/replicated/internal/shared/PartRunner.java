@@ -96,12 +96,7 @@ final class PartRunner {
      *
      * @param onFailure called on the replica's thread
      */
-    void open(
-            @Nullable StoredPart stored,
-            PartFiles files,
-            byte[] rewriteProgress,
-            byte[] builtViews,
-            Consumer<Throwable> onFailure) {
+    void open(@Nullable StoredPart stored, PartSnapshots snapshots, byte[] builtViews, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         if (stored != null && stored.events.count() > 0) {
             storedEvents = stored.eventReader(EVENTS_PER_STEP, BYTES_PER_STEP);
@@ -110,9 +105,9 @@ final class PartRunner {
             state = store.onCommitted(machine.emptyState());
             return;
         }
-        isConverted = files.of(row).isEmpty() == store.usesDisk();
+        isConverted = snapshots.files.of(row).isEmpty() == store.usesDisk();
         await(readInBackground(() -> readState(stored))
-                .thenComposeAsync(value -> openStore(value, files, rewriteProgress), replica)
+                .thenComposeAsync(value -> openStore(value, snapshots), replica)
                 .thenAcceptAsync(opened -> restore(opened, builtViews), replica));
     }
 
@@ -159,11 +154,12 @@ final class PartRunner {
         }
     }
 
-    private CompletionStage<Object> openStore(Object value, PartFiles files, byte[] rewriteProgress) {
+    private CompletionStage<Object> openStore(Object value, PartSnapshots snapshots) {
+        PartFiles files = snapshots.files;
         if (isStopped || files.of(row).isEmpty()) {
             return store.usesDisk() ? openStore(Saved.of(value)) : CompletableFuture.completedFuture(value);
         }
-        return files.open(row, value, rewriteProgress)
+        return files.open(row, value, snapshots.rewriteProgressOf(row), snapshots.hasErasedData(row))
                 .thenComposeAsync(
                         saved -> CompletableFuture.completedFuture(saved)
                                 .thenCompose(this::openStore)

@@ -212,8 +212,9 @@ final class PartRunners {
         }
         if (own != null) {
             part.resumedState = own;
-            if (part.firstIndex > 0) {
-                resumedIndexes.merge(row.name(), part.firstIndex, Math::min);
+            long firstIndex = snapshots.orUnpurgedIndex(row, part.firstIndex);
+            if (firstIndex > 0) {
+                resumedIndexes.merge(row.name(), firstIndex, Math::min);
             }
 
             builtViews.remove(row.name());
@@ -232,11 +233,7 @@ final class PartRunners {
         }
         listener.onStarting(runner);
         runner.open(
-                part.stored,
-                snapshots.files,
-                snapshots.rewriteProgressOf(row),
-                builtViews.getOrDefault(name, BytesByPart.NONE),
-                failure -> fail(row, failure));
+                part.stored, snapshots, builtViews.getOrDefault(name, BytesByPart.NONE), failure -> fail(row, failure));
         return runner;
     }
 

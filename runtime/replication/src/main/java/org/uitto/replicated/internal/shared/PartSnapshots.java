@@ -29,7 +29,7 @@ import org.uitto.store.internal.StoreFile;
  */
 final class PartSnapshots {
     /** The value of a snapshot. Its sections are complete once it is written. */
-    private record Value(SharedState state, Map<Row, StoredPart.Section> sections)
+    private record Value(SharedState state, Map<Row, StoredPart.Section> sections, Map<String, Long> unpurgedIndexes)
             implements StateCodec.Composite, StateStore.Checkpoint {
         @Override
         public List<ClassShapes> schemas() {
@@ -47,6 +47,12 @@ final class PartSnapshots {
     private final Map<Row, StoredPart> stored = new HashMap<>();
     private Map<String, byte[]> rewriteProgress = Map.of();
 
+    /** See {@link StateStore.Checkpoint#unpurgedIndexes}. */
+    private Map<String, Long> unpurgedIndexes = Map.of();
+
+    /** The index from which the next snapshot may have the erased entities of running parts; 0 if it has none. */
+    private long nextUnpurgedIndex;
+
     /** The snapshot that is being taken. A restore makes it obsolete. */
     private @Nullable CompletableFuture<Saved> next;
 
@@ -59,6 +65,7 @@ final class PartSnapshots {
     void restore(SharedState state, Saved snapshot) {
         next = null;
         stored.clear();
+        unpurgedIndexes = state.catalog.rows().isEmpty() ? Map.of() : host.restoredUnpurgedIndexes();
         for (Row row : state.catalog.rows()) {
             if (state.contentOf(row) instanceof SuspendedPart part && part.stored != null) {
                 stored.put(row, part.stored);
@@ -76,18 +83,38 @@ final class PartSnapshots {
         return rewriteProgress.getOrDefault(row.name(), BytesByPart.NONE);
     }
 
+    /** Records that the stores leave the entities that are erased from {@code index} on in their files. */
+    void keepErasedFrom(long index) {
+        nextUnpurgedIndex = index;
+    }
+
+    /** Returns whether the files of a part in the latest snapshot may have erased entities. */
+    boolean hasErasedData(Row row) {
+        return unpurgedIndexes.containsKey(row.name());
+    }
+
+    /** Lowers the index of a part's first unread event, or 0, to that of the first erasure which its files lack. */
+    long orUnpurgedIndex(Row row, long firstIndex) {
+        long unpurged = unpurgedIndexes.getOrDefault(row.name(), firstIndex);
+        return firstIndex > 0 ? Math.min(firstIndex, unpurged) : unpurged;
+    }
+
     /** Returns whether a part runs, but must be carried. */
     private boolean isIncomplete(SharedState state, Row row) {
         return state.stateOf(row) != null && host.mustCarry(row.name());
     }
 
-    /** Returns an index before which the next snapshot carries no event of a part; 0 if it carries none. */
+    /** Returns an index before which the next snapshot carries no event or erased entity of a part; 0 if it carries none. */
     long firstCarriedIndex(SharedState state, Row row) {
         if (isIncomplete(state, row)) {
             long firstIndex = new SuspendedPart(stored.get(row)).firstIndex;
-            return firstIndex > 0 ? firstIndex : host.snapshotIndex() + 1;
+            return orUnpurgedIndex(row, firstIndex > 0 ? firstIndex : host.snapshotIndex() + 1);
         }
-        return state.contentOf(row) instanceof SuspendedPart part && part.resumedState == null ? part.firstIndex : 0;
+        return state.contentOf(row) instanceof SuspendedPart part
+                        && part.resumedState == null
+                        && !state.catalog.isRetired(row.name())
+                ? orUnpurgedIndex(row, part.firstIndex)
+                : 0;
     }
 
     /**
@@ -104,20 +131,26 @@ final class PartSnapshots {
         SharedState base = state.withAll(incomplete, part -> part);
         List<StoreFile> carriedFiles = new ArrayList<>();
         Map<String, byte[]> progress = new HashMap<>();
+        Map<String, Long> unpurged = new HashMap<>();
+        long unpurgedIndex = nextUnpurgedIndex;
         for (Row row : base.catalog.rows()) {
             if (base.stateOf(row) == null && !base.catalog.isRetired(row.name())) {
                 carriedFiles.addAll(files.of(row));
                 progress.compute(row.name(), (name, none) -> rewriteProgress.get(name));
+                unpurged.compute(row.name(), (name, none) -> unpurgedIndexes.get(name));
             }
         }
         CompletionStage<Map<Row, Saved>> stores = saveStores.apply(base);
         CompletionStage<SharedState> parts = stores.thenCombine(withLoggedEvents(incomplete), (saved, carried) -> {
             saved.forEach((row, own) -> progress.put(row.name(), own.rewriteProgress()));
+            if (unpurgedIndex > 0) {
+                saved.keySet().forEach(row -> unpurged.put(row.name(), unpurgedIndex));
+            }
             return base.withAll(saved, Saved::value).withAll(carried, part -> part);
         });
         next = files.save(folder, carriedFiles, stores)
                 .thenCombine(parts, (all, written) -> {
-                    Value value = new Value(written, new ConcurrentHashMap<>());
+                    Value value = new Value(written, new ConcurrentHashMap<>(), unpurged);
                     return all.isEmpty() ? Saved.of(value) : new Saved(value, folder, all, BytesByPart.join(progress));
                 })
                 .toCompletableFuture();
@@ -144,6 +177,7 @@ final class PartSnapshots {
         Saved snapshot = next.join();
         next = null;
         Value value = (Value) snapshot.value();
+        unpurgedIndexes = value.unpurgedIndexes();
         value.sections().forEach((row, section) -> {
             StoredPart latest = new StoredPart(section, bytes, stateOffset);
             stored.put(row, latest);

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.Address;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.Envelope;
+import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
 import org.uitto.replicated.internal.part.Blank;
@@ -87,7 +88,7 @@ public final class SharedAddressing implements EntityAddressing {
         if (event instanceof LogCommand.PartRetired retired) {
             return new Subject(retired.erasureId(), 0, event, false, Impact.ERASES, null);
         } else if (event instanceof LogCommand.RepeatPurge) {
-            return new Subject("\0repeated", 0, event, false, Impact.ERASES, null);
+            return new Subject(Erasures.PURGE_ID, 0, event, false, Impact.ERASES, null);
         }
         Object value = InPart.unwrap(event) instanceof UnreadEvent unread ? unread.outline() : InPart.unwrap(event);
         if (!(event instanceof InPart inPart) || value == null || value == Blank.INSTANCE) {

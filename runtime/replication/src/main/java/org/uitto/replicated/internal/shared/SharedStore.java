@@ -260,6 +260,12 @@ final class SharedStore implements StateStore<SharedState> {
     }
 
     @Override
+    public CompletionStage<?> purge(SharedState state, long index) {
+        runners.snapshots.keepErasedFrom(index + 1);
+        return onEachDisk(state, (runner, own) -> runner.store.purge(own, index).thenApply(done -> true));
+    }
+
+    @Override
     public CompletionStage<Saved> save(SharedState state, String folder) {
         versions(); // Reveals the parts that have skipped data.
         return runners.snapshots.save(

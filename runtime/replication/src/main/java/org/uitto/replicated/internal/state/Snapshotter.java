@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.state;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +29,8 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.Parts;
+import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
 import org.uitto.replicated.internal.release.GroupClasses;
@@ -82,6 +85,7 @@ public final class Snapshotter implements SnapshotControl {
     private final Consumer<SnapshotTaken> raft;
     private final StateSerializabilityCheck probe;
     private final SnapshotFolders folders;
+    private final PurgeIndex purgeIndex;
 
     private long bytesSinceSnapshot;
 
@@ -96,6 +100,7 @@ public final class Snapshotter implements SnapshotControl {
     private boolean isPostponed;
     private boolean hasTakenAny;
     private boolean isRetryScheduled;
+    private boolean isAwaitingPurge;
     private @Nullable SnapshotDraft inProgress;
     private long inProgressIndex;
     private int inProgressGeneration;
@@ -118,7 +123,9 @@ public final class Snapshotter implements SnapshotControl {
             LongFunction<CompletableFuture<Void>> whenCompactable,
             Consumer<SnapshotTaken> raft,
             CheckBudget checks,
-            SnapshotFolders folders) {
+            SnapshotFolders folders,
+            PurgeIndex purgeIndex) {
+        this.purgeIndex = purgeIndex;
         this.folders = folders;
         this.self = self;
         this.settings = settings;
@@ -201,9 +208,14 @@ public final class Snapshotter implements SnapshotControl {
         if (isStateValid
                 && !isStopped
                 && !isInProgress()
+                && !isAwaitingPurge
                 && applied.hasState()
                 && (isForced || isDue())
                 && !isLogNeeded()) {
+            if (!isStorePurged()) {
+                isForced = true;
+                return;
+            }
             if (applied.skipped().isLostInSnapshot()) {
                 context.getLog()
                         .error(
@@ -307,7 +319,7 @@ public final class Snapshotter implements SnapshotControl {
             Optional<String> error = Optional.of(
                     "its state has diverged from the other nodes or is corrupt or incomplete, and is being replaced");
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, error));
-        } else if (isInProgress()) {
+        } else if (isInProgress() || requester.isPresent()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));
         } else if (applied.skipped().isLostInSnapshot()) {
             replyTo.tell(
@@ -322,8 +334,40 @@ public final class Snapshotter implements SnapshotControl {
             replyTo.tell(outcome(SnapshotOutcome.Result.NOTHING_NEW, Optional.empty()));
         } else {
             requester = Optional.of(replyTo);
-            take();
+            if (!isAwaitingPurge && isStorePurged()) {
+                take();
+            }
         }
+    }
+
+    /** Returns whether the stores have done the purge that is due. Otherwise the snapshot is retried once they have. */
+    private boolean isStorePurged() {
+        CompletableFuture<?> purge = purgeIndex.purgeStores().toCompletableFuture();
+        if (purge.isDone() && !purge.isCompletedExceptionally()) {
+            return true;
+        }
+        isAwaitingPurge = true;
+        context.pipeToSelf(purge, (done, failure) -> new ReplicaInput.RunTask(() -> onPurgeEnded(failure)));
+        return false;
+    }
+
+    private void onPurgeEnded(@Nullable Throwable failure) {
+        isAwaitingPurge = false;
+        if (failure != null) {
+            failRequest("the disk store has failed, or was replaced, during a purge");
+            return;
+        }
+        Optional<ActorRef<SnapshotOutcome>> waiting = requester;
+        requester = Optional.empty();
+        waiting.ifPresent(this::request);
+        if (applied.index() > latestIndex()) {
+            applied(0);
+        }
+    }
+
+    private void failRequest(String reason) {
+        requester.ifPresent(replyTo -> replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(reason))));
+        requester = Optional.empty();
     }
 
     private SnapshotOutcome outcome(SnapshotOutcome.Result result, Optional<String> error) {
@@ -386,8 +430,10 @@ public final class Snapshotter implements SnapshotControl {
                 withRanges, EntryMetadata.MOVE_BOUNDARIES, applied.moves().toBytes());
         return content -> {
             EntryMetadata withViews = SnapshotCodec.with(withMoves, EntryMetadata.VIEW_CHECKSUMS, version.builtViews());
-            EntryMetadata logMetadata =
-                    erasures.lastIndex() == 0 ? withViews : withViews.with(EntryMetadata.ERASURES, erasures.toBytes());
+            EntryMetadata logMetadata = SnapshotCodec.with(
+                    withViews,
+                    EntryMetadata.ERASURES,
+                    heldBy(content.state(), erasures).toBytes());
             try {
                 layout.write(
                         content,
@@ -408,6 +454,12 @@ public final class Snapshotter implements SnapshotControl {
                 throw new CompletionException(e);
             }
         };
+    }
+
+    /** Marks the erased entities that the files of a snapshot with this value may still have. */
+    private static Erasures heldBy(Object value, Erasures erasures) {
+        Map<String, Long> unpurged = value instanceof StateStore.Checkpoint files ? files.unpurgedIndexes() : Map.of();
+        return erasures.holdingFrom(entityId -> unpurged.getOrDefault(InPart.partOf(entityId), Long.MAX_VALUE));
     }
 
     private EntryMetadata metadataOfLog() {
@@ -514,5 +566,6 @@ public final class Snapshotter implements SnapshotControl {
     public void stop() {
         isStopped = true;
         onEnded(Optional.of(NOT_PARTICIPATING));
+        failRequest(NOT_PARTICIPATING);
     }
 }

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.state;
 
+import java.util.Map;
 import java.util.Optional;
 import org.uitto.kryo.Omission;
 import org.uitto.log.EntryMetadata;
@@ -12,6 +13,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.InheritedState;
 import org.uitto.replicated.internal.machine.StateMachine;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.release.MissingData;
 import org.uitto.replicated.internal.release.RemovedFields;
 import org.uitto.replicated.internal.release.StateOrigin;
@@ -26,6 +28,7 @@ public final class StateRestorer<State> {
     private final StateMachine<?, ?, State> machine;
     private final LogEventReader<?, State> reader;
     private final ValueCodec codec;
+    private Map<String, Long> unpurgedIndexes = Map.of();
 
     public StateRestorer(CommittedState<?, State> applied) {
         this.applied = applied;
@@ -40,6 +43,11 @@ public final class StateRestorer<State> {
      */
     public void onOpening() {
         applied.isOpening = true;
+    }
+
+    /** Returns the parts of a shared log whose files in the restored snapshot have erased entities, each with the lowest index of those. */
+    public Map<String, Long> unpurgedIndexes() {
+        return unpurgedIndexes;
     }
 
     /** Returns the state for a new group; empty if whole events are missing. */
@@ -113,6 +121,10 @@ public final class StateRestorer<State> {
                 metadata.get(EntryMetadata.LINEAGE).map(LineageFormat::ofBytes).orElse(applied.lineage);
         applied.erasures =
                 metadata.get(EntryMetadata.ERASURES).map(Erasures::ofBytes).orElse(Erasures.NONE);
+        if (machine.parts() != null) { // A shared log has no handover. Its copies are in the files of this snapshot.
+            unpurgedIndexes = applied.erasures.firstHeldIndexesBy(InPart::partOf);
+            applied.erasures = applied.erasures.withoutHeld();
+        }
         Optional<byte[]> logSchemas = metadata.get(EntryMetadata.LOG_SCHEMAS);
         applied.schemas = logSchemas.isEmpty()
                 ? PerTermEventSchemas.unknown(position.term())

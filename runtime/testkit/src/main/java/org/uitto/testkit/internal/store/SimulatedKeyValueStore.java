@@ -132,10 +132,12 @@ final class SimulatedKeyValueStore implements KeyValueStore {
     }
 
     @Override
-    public void purge(List<byte[]> keys) {
-        keys.forEach(prefix ->
-                oldValues.keySet().removeIf(key -> Arrays.equals(prefix, Arrays.copyOf(key, prefix.length))));
-        oldValues.keySet().removeIf(isClipped);
+    public Runnable startPurge(List<byte[]> keys) {
+        List<byte[]> purged = oldValues.keySet().stream()
+                .filter(isClipped.or(key ->
+                        keys.stream().anyMatch(prefix -> Arrays.equals(prefix, Arrays.copyOf(key, prefix.length)))))
+                .toList();
+        return () -> purged.forEach(oldValues::remove);
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.uitto.testkit.World;
 public final class SimulatedStoreProvider implements StoreProvider {
     private static final long READ_NANOS = 300_000;
     private static final long WRITE_NANOS = 5_000_000;
+    private static final long PURGE_NANOS = 200_000_000;
 
     /** One task in this many takes up to this many times as long. */
     private static final int OUTLIER = 30;
@@ -112,6 +113,11 @@ public final class SimulatedStoreProvider implements StoreProvider {
     @Override
     public Executor writeExecutor() {
         return task -> schedule(WRITE_NANOS, task);
+    }
+
+    @Override
+    public Executor purgeExecutor() {
+        return task -> schedule(PURGE_NANOS, task);
     }
 
     private void schedule(long usualNanos, Runnable task) {

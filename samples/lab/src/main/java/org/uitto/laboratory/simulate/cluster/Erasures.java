@@ -11,6 +11,7 @@ import org.uitto.entity.EntityErasure;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
+import org.uitto.replicated.internal.protocol.ErasureProgress;
 
 /** Erases the entities that the workload chooses, and waits until that is reported as complete. */
 public final class Erasures {
@@ -77,7 +78,7 @@ public final class Erasures {
     }
 
     private static boolean isPausing(ErasureStatus status) {
-        return status.outstanding().stream().anyMatch(node -> node.reason().contains("so that purges take at most"));
+        return status.outstanding().stream().anyMatch(node -> ErasureProgress.isPause(node.reason()));
     }
 
     /** An erasure waits for every node that the cluster remembers. The request is refused for the others. */

@@ -74,7 +74,7 @@ final class StoredViews implements DiskViews {
         for (ViewKeys removed : stored.keySet()) {
             store.copy.deleteRange(removed.key(ViewKeys.Kind.ENTITY), removed.key(ViewKeys.Kind.END));
             store.copy.write(batch -> batch.delete(removed.progressKey()));
-            store.copy.purgeAtCheckpoint(ALL_KEYS);
+            store.copy.purgeLater(ALL_KEYS);
         }
     }
 
@@ -132,11 +132,11 @@ final class StoredViews implements DiskViews {
     }
 
     @Override
-    public void purgeAtCheckpoint() {
+    public void purgeLater() {
         maintained.forEach(view -> view.state.counts = null); // They hold keys.
         maintained.forEach(view -> view.state.seeks = null);
         if (!maintained.isEmpty()) {
-            store.copy.purgeAtCheckpoint(ALL_KEYS);
+            store.copy.purgeLater(ALL_KEYS);
         }
     }
 
@@ -157,7 +157,7 @@ final class StoredViews implements DiskViews {
         SliceRange kept = extent;
         if (isSweepDue && kept != null) {
             maintained.forEach(view -> view.sweep(kept));
-            purgeAtCheckpoint();
+            purgeLater();
         }
         isSweepDue = false;
     }

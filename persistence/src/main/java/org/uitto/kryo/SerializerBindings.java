@@ -40,6 +40,7 @@ import org.uitto.kryo.internal.release.MessageListener;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Chooses the serializer of a <em>payload</em>: an application's value inside one of Uitto's own, such as the command, event or state of
@@ -54,6 +55,7 @@ public final class SerializerBindings {
     private final boolean prefersBindings;
     private final Set<String> unchecked;
     private final Map<Class<?>, Optional<Serializer>> delegates = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Optional<Serializer>> enabled = new ConcurrentHashMap<>();
 
     private final JacksonCache jackson = new JacksonCache();
     private final JacksonMigrations migrations;
@@ -126,13 +128,31 @@ public final class SerializerBindings {
 
     /** Returns the serializer that Pekko binds to a class; null if there is none, or it is Kryo or the disabled Java serializer. */
     public @Nullable Serializer boundTo(Class<?> type) {
+        Serializer serializer = enabledFor(type);
+        return serializer instanceof KryoSerializer ? null : serializer;
+    }
+
+    /** Returns the serializer that Pekko binds to a class; null if there is none, or it is the disabled Java serializer. */
+    public @Nullable Serializer enabledFor(Class<?> type) {
+        Optional<Serializer> known = enabled.get(type);
+        if (known == null) {
+            known = findEnabled(type);
+            enabled.put(type, known);
+        }
+        return known.orElse(null);
+    }
+
+    /** Pekko logs a warning when it selects the Java serializer, even a disabled one, so it is asked only if there is another. */
+    private Optional<Serializer> findEnabled(Class<?> type) {
         try {
-            Serializer serializer = serialization().serializerFor(type);
-            return serializer instanceof KryoSerializer || serializer instanceof DisabledJavaSerializer
-                    ? null
-                    : serializer;
+            return CollectionConverters.asJava(serialization().bindings()).stream()
+                            .anyMatch(binding -> binding._1().isAssignableFrom(type)
+                                    && !(binding._2() instanceof DisabledJavaSerializer))
+                    ? Optional.of(serialization().serializerFor(type))
+                            .filter(serializer -> !(serializer instanceof DisabledJavaSerializer))
+                    : Optional.empty();
         } catch (NotSerializableException e) {
-            return null;
+            return Optional.empty();
         }
     }
 

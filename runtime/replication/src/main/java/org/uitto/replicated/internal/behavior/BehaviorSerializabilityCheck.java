@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.behavior;
 
-import java.io.NotSerializableException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -8,14 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.serialization.DisabledJavaSerializer;
-import org.apache.pekko.serialization.Serialization;
-import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.UnregisteredClassException;
 import org.uitto.kryo.UnregisteredClassFinder.Position;
@@ -179,16 +173,8 @@ public final class BehaviorSerializabilityCheck {
     }
 
     private boolean isForKryo(Type type) {
-        if (!(type instanceof Class<?> plain)) {
-            return false;
-        }
-        try {
-            Serialization serialization = SerializationExtension.get(system);
-            Serializer serializer = serialization.serializerFor(plain);
-            return serializer instanceof KryoSerializer || serializer instanceof DisabledJavaSerializer;
-        } catch (NotSerializableException e) {
-            return true; // No other serializer is bound to it.
-        }
+        return type instanceof Class<?> plain
+                && KryoCodec.get(system).bindings().boundTo(plain) == null;
     }
 
     static Class<?> stateClass(Class<?> behavior) {

@@ -10,9 +10,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.remote.serialization.MiscMessageSerializer;
 import org.apache.pekko.remote.serialization.ThrowableNotSerializableException;
-import org.apache.pekko.serialization.DisabledJavaSerializer;
-import org.apache.pekko.serialization.Serialization;
-import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +47,11 @@ public final class ErrorReplies {
     }
 
     private final ActorSystem<?> system;
-    private final Serialization serialization;
     private final SerializerBindings bindings;
     private final ExceptionCodec exceptions;
 
     public ErrorReplies(ActorSystem<?> system) {
         this.system = system;
-        this.serialization = SerializationExtension.get(system);
         this.bindings = KryoCodec.get(system).bindings();
         this.exceptions = new ExceptionCodec(system);
     }
@@ -110,8 +105,8 @@ public final class ErrorReplies {
 
     private boolean isSerializable(Throwable exception) {
         try {
-            Serializer serializer = serialization.serializerFor(exception.getClass());
-            return !(serializer instanceof DisabledJavaSerializer)
+            Serializer serializer = bindings.enabledFor(exception.getClass());
+            return serializer != null
                     && ExceptionCodec.isCopyOf(
                             exception,
                             bindings.fromBinary(

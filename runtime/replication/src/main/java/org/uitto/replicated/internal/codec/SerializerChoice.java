@@ -7,12 +7,12 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.StatusReply;
-import org.apache.pekko.serialization.DisabledJavaSerializer;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.SerializerBindings;
 
@@ -25,7 +25,7 @@ final class SerializerChoice {
         Serialization serialization = SerializationExtension.get(system);
         KryoSerializer kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
         try {
-            return serializerFor(serialization, kryo, value);
+            return serializerFor(serialization, KryoCodec.get(system).bindings(), kryo, value);
         } catch (NotSerializableException e) {
             return kryo; // Kryo's error message best explains what is missing.
         }
@@ -35,22 +35,20 @@ final class SerializerChoice {
      * Returns the serializer that is bound in Pekko. Falls back to Kryo for a class with a Kryo id and no binding,
      * including the supported JDK types, which Pekko binds to its disabled Java serializer.
      */
-    static Serializer serializerFor(Serialization serialization, KryoSerializer kryo, Object value)
+    static Serializer serializerFor(
+            Serialization serialization, SerializerBindings bindings, KryoSerializer kryo, Object value)
             throws NotSerializableException {
         Object content = contentOf(value);
-        if (content != null && kryo.isRegistered(content.getClass()) && !hasSerializer(serialization, content)) {
+        if (content != null
+                && kryo.isRegistered(content.getClass())
+                && bindings.enabledFor(content.getClass()) == null) {
             return kryo; // Pekko has a serializer for the wrapper, but that needs one for the content.
         }
-        Serializer serializer;
-        try {
-            serializer = serialization.serializerFor(value.getClass());
-        } catch (NotSerializableException e) {
-            if (kryo.isRegistered(value.getClass())) {
-                return kryo;
-            }
-            throw e;
+        Serializer enabled = bindings.enabledFor(value.getClass());
+        if (enabled != null) {
+            return enabled;
         }
-        return serializer instanceof DisabledJavaSerializer && kryo.isRegistered(value.getClass()) ? kryo : serializer;
+        return kryo.isRegistered(value.getClass()) ? kryo : serialization.serializerFor(value.getClass());
     }
 
     /** Returns the content of an {@code Optional} or a successful {@code StatusReply}, and null for any other value. */
@@ -67,13 +65,5 @@ final class SerializerChoice {
                 Serializers.manifestFor(serializer, value),
                 bindings.toBinary(serializer, value));
         return ByteBuffer.allocate(Long.BYTES).putLong(bindings.checksum(copy)).array();
-    }
-
-    private static boolean hasSerializer(Serialization serialization, Object value) {
-        try {
-            return !(serialization.serializerFor(value.getClass()) instanceof DisabledJavaSerializer);
-        } catch (NotSerializableException e) {
-            return false;
-        }
     }
 }

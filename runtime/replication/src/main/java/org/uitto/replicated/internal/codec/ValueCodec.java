@@ -229,7 +229,7 @@ public final class ValueCodec {
     }
 
     Serializer serializerFor(Object value) throws NotSerializableException {
-        return SerializerChoice.serializerFor(serialization, kryo, value);
+        return SerializerChoice.serializerFor(serialization, bindings, kryo, value);
     }
 
     /** Appends {@code value}, limited only by the maximum message size. */

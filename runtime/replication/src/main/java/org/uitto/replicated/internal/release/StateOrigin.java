@@ -111,7 +111,6 @@ public record StateOrigin(ValueCodec codec, GroupClasses classes) {
 
     private Migration migrationOf(Class<?> type) {
         SerializerBindings bindings = KryoCodec.get(codec.system()).bindings();
-        // For an enum or another Serializable without a binding, Pekko would warn of its Java serializer.
         Serializer other = bindings.migrations().hasMigration(type.getName()) ? bindings.boundTo(type) : null;
         SchemaVersion declared = type.getAnnotation(SchemaVersion.class);
         return new Migration(

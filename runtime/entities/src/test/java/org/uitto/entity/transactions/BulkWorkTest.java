@@ -3,6 +3,7 @@ package org.uitto.entity.transactions;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -87,10 +87,12 @@ class BulkWorkTest {
 
     private List<String> importOwners(Path file) throws IOException {
         var text = new InputStreamReader(BOMInputStream.builder().setPath(file).get(), UTF_8.newDecoder());
-        try (CSVParser rows = CSVFormat.EXCEL.builder().setHeader().get().parse(text)) {
+        try (CSVParser rows = CSVFormat.DEFAULT.builder().setHeader().get().parse(text)) {
             return forEach(
                     Source.fromIterator(rows::iterator),
-                    row -> owners.create(row.get("id"), new Owner(row.get("email"))));
+                    row -> row.isConsistent()
+                            ? owners.create(row.get("id"), new Owner(row.get("email")))
+                            : failedFuture(new IOException("Wrong number of cells")));
         }
     }
 
@@ -108,13 +110,13 @@ class BulkWorkTest {
         String rows = IntStream.range(0, 1_000)
                 .mapToObj(i -> i + ",\"Müller, " + i + "\"\r\n")
                 .collect(Collectors.joining());
-        String bad = "short\r\n,no id\r\ntwin,from an earlier run\r\n";
+        String bad = "short\r\n\r\nlong,Miller, Hans\r\n,no id\r\ntwin,from an earlier run\r\n";
         Path file = Files.writeString(folder.resolve("owners.csv"), "\uFEFFid,email\r\n" + bad + rows);
 
         for (int run = 0; run < 2; run++) {
             List<String> problems = importOwners(file);
 
-            assertEquals(3, problems.size(), problems::toString);
+            assertEquals(4, problems.size(), problems::toString);
             assertEquals(
                     1,
                     problems.stream()
@@ -132,9 +134,18 @@ class BulkWorkTest {
         assertThrows(MalformedInputException.class, () -> importOwners(file));
         assertThrows(
                 CompletionException.class,
-                () -> forEach(
-                        Source.single(1),
-                        item -> CompletableFuture.failedFuture(new ReplicationException.NotLeader("No leader"))));
+                () -> forEach(Source.single(1), item -> failedFuture(new ReplicationException.NotLeader("No leader"))));
+    }
+
+    /** The rest of the file would otherwise be one cell. */
+    @Test
+    void anUnclosedQuoteStopsTheImport(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("quote.csv"), "id,email\nopen,\"a\nnext,b\n");
+
+        Throwable failure = assertThrows(CompletionException.class, () -> importOwners(file));
+
+        assertTrue(failure.toString().contains("line 2"), failure::toString);
+        assertEquals(Optional.empty(), joined(owners.get("open")));
     }
 
     /** A new name moves a row within the query, so the stream may meet its record again. */

@@ -16,6 +16,8 @@ import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.concurrent.internal.CompletionStageConverter;
@@ -98,6 +100,25 @@ class HeldStateTest {
             cluster.world().runFor(Duration.ofSeconds(1));
         });
         assertEnds("has stopped serving the read", cluster::restart);
+    }
+
+    @Test
+    @Tag("thorough")
+    void endsAfterAnHourAlthoughItsReaderContinues() {
+        cluster = NotebookCluster.started(1, false, ProtocolVersion.PRESENT);
+        List<String> ids = IntStream.range(0, 200).mapToObj(i -> "n" + i).toList();
+        for (int i = 0; i < 3; i++) {
+            ids.forEach(id -> cluster.write(List.of(id), "x".repeat(40_000)));
+        }
+        var queue = open(cluster.client().scan().all(Format.EXPORT));
+
+        Throwable failure = assertThrows(Throwable.class, () -> {
+            while (pull(queue).isPresent()) {
+                cluster.world().runFor(Duration.ofSeconds(20));
+            }
+        });
+
+        assertTrue(failure.toString().contains("it has taken"), failure::toString);
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.rocksdb.internal.NotebookCluster.TIMEOUT;
 import static org.uitto.rocksdb.internal.NotebookCluster.join;
 
+import java.lang.ref.Reference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -190,6 +191,37 @@ class LargeReadTest {
             List<String> descending =
                     IntStream.range(1, count).mapToObj(i -> "i" + (count - i)).toList();
             assertEquals(List.of(sum, count - 1L, 2 * sum, descending, List.of("i2", "i4"), true), join(result));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void moreProceduresThanHeldStatesWaitForTheirTurn() {
+        try (NotebookCluster cluster = start(NotebookCluster.LINE, 6)) {
+            Transactions transactions = transactions(cluster);
+
+            IntStream.range(0, 600)
+                    .mapToObj(i -> transactions.read(new DueByName()))
+                    .toList()
+                    .forEach(due -> assertEquals(Map.of("Anna", 6L, "Ben", 6L), join(due)));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void endsWhenTheHeapIsFull() {
+        byte[] ballast = new byte[(int) (Runtime.getRuntime().maxMemory() / 50)];
+        try (NotebookCluster cluster = start(NotebookCluster.LINE, 6)) {
+            cluster.stopAll();
+            ActorSystem<Void> system = cluster.start("a", "uitto.memory.limit = 1%", List.of());
+            ClusterSharding.get(system).init(Entity.of(INVOICE, context -> new RecordBehavior<Invoice>(context) {}));
+
+            assertFails(
+                    ReplicationException.Rejected.class,
+                    "heap is full",
+                    transactions(cluster).read(endless(new CompletableFuture<>(), new CompletableFuture<>())));
+        } finally {
+            Reference.reachabilityFence(ballast);
         }
     }
 

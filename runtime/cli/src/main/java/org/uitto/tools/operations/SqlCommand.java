@@ -123,7 +123,12 @@ public final class SqlCommand extends ClusterCommand {
             Set<String> tables = new HashSet<>();
             queries.forEach(query -> tables.addAll(database.tablesIn(query)));
             if (queries.isEmpty() && output == null) {
-                printColumns(cluster.withSystem(system -> new SqlCopy(database, system, viewOf(system)).describeAll()));
+                printColumns(cluster.withSystem(system -> {
+                    SqlCopy copy = new SqlCopy(database, system, viewOf(system));
+                    Map<String, List<Field>> columns = copy.describeAll();
+                    copy.notices.forEach(this::printError);
+                    return columns;
+                }));
             } else {
                 answer(cluster.withSystem(system -> copy(database, system, tables)));
             }

@@ -1,6 +1,7 @@
 package org.uitto.tools.operations;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,14 +10,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.scan.Column;
 import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.scan.EntityScan.Moment;
 import org.uitto.entity.internal.scan.ScanMessage.Format;
+import org.uitto.log.GroupId;
 import org.uitto.tools.sql.SqlDatabase;
 import org.uitto.tools.sql.SqlDatabase.Field;
 import org.uitto.tools.sql.SqlFailure;
@@ -40,6 +45,13 @@ final class SqlCopy {
 
     private final ActorSystem<?> system;
     private final ClusterView view;
+
+    /** The fields of each class of the present type, as its first group has them. */
+    private final Map<String, Set<String>> fieldsByClass = new HashMap<>();
+
+    /** The fields of the present type that only some of its groups have. */
+    private final Set<String> partialFields = new TreeSet<>();
+
     private long rowCount;
     private long skippedCount;
 
@@ -56,15 +68,28 @@ final class SqlCopy {
                 .toList();
     }
 
-    /** Returns the columns of all types, without reading their entities. The scale of decimals is unknown. */
+    /** Returns the columns of all types that a node runs, without reading their entities. The scale of decimals is unknown. */
     Map<String, List<Field>> describeAll() {
-        load(TypeScans.typesIn(view), Format.COLUMNS, Optional.empty(), (share, count) -> {});
+        List<String> served = new ArrayList<>();
+        for (String type : TypeScans.typesIn(view)) {
+            if (view.sharedTypes()
+                    .isUnserved(
+                            new GroupId(EntityTypeKey.create(Object.class, type).group()))) {
+                notices.add("The list lacks " + type + ", because no responding node runs that entity type.");
+            } else {
+                served.add(type);
+            }
+        }
+        load(served, Format.COLUMNS, Optional.empty(), (share, count) -> {});
         Map<String, List<Field>> tables = new LinkedHashMap<>();
         for (String type : types) {
             tables.put(
                     type,
                     database.fieldsOf("FROM " + SqlDatabase.identifier(type)).stream()
-                            .map(field -> new Field(field.name(), field.type().replace("DECIMAL(38,0)", "DECIMAL")))
+                            .map(field -> new Field(
+                                    field.name(),
+                                    field.type()
+                                            .replace("DECIMAL(" + SqlDatabase.MIN_DECIMAL_DIGITS + ",0)", "DECIMAL")))
                             .toList());
         }
         return tables;
@@ -120,26 +145,51 @@ final class SqlCopy {
         }
         database.add(rows, page.shapes());
         rowCount += rows.size();
+        for (Column shape : page.shapes()) {
+            Set<String> own = pathsIn(page.type(), shape).collect(Collectors.toSet());
+            Set<String> first = fieldsByClass.computeIfAbsent(shape.name(), any -> own);
+            Stream.concat(own.stream(), first.stream())
+                    .filter(field -> own.contains(field) != first.contains(field))
+                    .forEach(partialFields::add);
+        }
+    }
+
+    private static String pathOf(String path, Column column, Column part) {
+        return column.type().equals(Column.STRUCT) ? path + "." + part.name() : path;
+    }
+
+    private static Stream<String> pathsIn(String path, Column column) {
+        return Stream.concat(
+                Stream.of(path), column.parts().stream().flatMap(part -> pathsIn(pathOf(path, column, part), part)));
     }
 
     private void createTable() {
         String type = types.get(types.size() - 1);
-        noteTexts(type, database.createTable(type));
+        noteTypes(type, database.createTable(type));
         if (skippedCount > 0) {
             notices.add("The table " + type + " lacks " + skippedCount + " failed "
                     + (skippedCount == 1 ? "entity." : "entities."));
         }
+        if (!partialFields.isEmpty()) {
+            notices.add("Some rows have NULL in " + partialFields
+                    + ", because they are from nodes whose release lacks that field."
+                    + " Repeat the query after the rolling update.");
+        }
         skippedCount = 0;
+        fieldsByClass.clear();
+        partialFields.clear();
     }
 
-    /** Text sorts and compares differently, which the operator would not expect of these columns. */
-    private void noteTexts(String path, Column column) {
+    /** Notes the columns whose type the operator would not expect. Text sorts and compares differently. */
+    private void noteTypes(String path, Column column) {
         if (column.type().equals(Column.TEXT) && !column.types().contains(Column.TEXT)) {
             notices.add("The column " + path + " is text, because no other SQL type holds all its values exactly.");
+        } else if (column.type().equals(Column.INEXACT_TIMESTAMP)) {
+            notices.add(
+                    "The column " + path
+                            + " has only microseconds, because DuckDB has no correct dates for all its values with nanoseconds.");
         }
-        column.parts()
-                .forEach(
-                        part -> noteTexts(column.type().equals(Column.STRUCT) ? path + "." + part.name() : path, part));
+        column.parts().forEach(part -> noteTypes(pathOf(path, column, part), part));
     }
 
     /** Returns the columns of a query's result. An error about a table names the entity types. */

@@ -17,6 +17,12 @@ import org.uitto.tools.commandline.SettingsRefused;
  */
 public interface SqlDatabase extends AutoCloseable {
     /**
+     * The least precision of a column of decimals. With less, DuckDB computes in 64 bits, and products overflow. With
+     * all 38 digits, a column would leave no room for the scale of another that it is combined with.
+     */
+    int MIN_DECIMAL_DIGITS = 19;
+
+    /**
      * The limits of a database.
      *
      * @param memoryBytes 0 for the engine's default

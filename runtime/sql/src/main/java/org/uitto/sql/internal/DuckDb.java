@@ -100,12 +100,16 @@ final class DuckDb implements SqlDatabase {
 
     @Override
     public Set<String> tablesIn(String query) {
+        return QueryCheck.tablesIn(treeOf("json_serialize_sql", query), limits.isRestricted());
+    }
+
+    private String treeOf(String function, String query) {
         return attempt(() -> {
             try (Statement statement = connection.createStatement();
                     ResultSet tree =
-                            statement.executeQuery("SELECT json_serialize_sql(" + literal(query) + ")::VARCHAR")) {
+                            statement.executeQuery("SELECT " + function + "(" + literal(query) + ")::VARCHAR")) {
                 tree.next();
-                return QueryCheck.tablesIn(tree.getString(1), limits.isRestricted());
+                return tree.getString(1);
             }
         });
     }
@@ -131,6 +135,7 @@ final class DuckDb implements SqlDatabase {
     @Override
     public List<Field> fieldsOf(String query) {
         var unused = tablesIn(query); // Preparing several statements would run all but the last.
+        QueryCheck.requireExactDecimals(treeOf("json_serialize_plan", query), query);
         return attempt(() -> {
             try (PreparedStatement statement = connection.prepareStatement(query)) {
                 ResultSetMetaData result = statement.getMetaData();
@@ -209,11 +214,13 @@ final class DuckDb implements SqlDatabase {
                 : NOT_FINITE.matcher(json).replaceAll(match -> match.group(1) == null ? "$0" : "\"$0\"");
     }
 
-    /** Parquet has no integer of 128 bits, such as a sum, and DuckDB would write it as a double. */
+    /** DuckDB would write an integer of 128 bits, such as a sum, as a double, and an interval without its microseconds. */
     @Override
     public void writeParquet(String query, Path file) {
         String exact = mapColumns(query, (field, column) -> {
-            String type = field.type().replaceAll("\\bU?HUGEINT\\b(?=$|[,)\\[])", "DECIMAL(38,0)");
+            String type = field.type()
+                    .replaceAll("\\bU?HUGEINT\\b(?=$|[,)\\[])", "DECIMAL(38,0)")
+                    .replaceAll("\\bINTERVAL\\b(?=$|[,)\\[])", "VARCHAR");
             return (type.equals(field.type()) ? column : "CAST(" + column + " AS " + type + ")") + " AS "
                     + SqlDatabase.identifier(field.name());
         });

@@ -3,12 +3,14 @@ package org.uitto.sql.internal;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import org.uitto.entity.internal.scan.Column;
 import org.uitto.tools.sql.SqlFailure;
 
-/** Checks the syntax tree that DuckDB's {@code json_serialize_sql} returns, and finds the tables in it. */
+/** Checks the syntax tree and the plan that DuckDB has for a query, and finds its tables. */
 final class QueryCheck {
     private static final String ONLY_READS =
             "Only SELECT, FROM, WITH, DESCRIBE and SUMMARIZE can run here, because the tables"
@@ -27,12 +29,7 @@ final class QueryCheck {
 
     /** Returns the names of the tables, or throws a {@link SqlFailure} unless the tree is one statement that reads. */
     static Set<String> tablesIn(String tree, boolean isRestricted) {
-        JsonNode root;
-        try {
-            root = new ObjectMapper().readTree(tree);
-        } catch (JsonProcessingException e) {
-            throw new SqlFailure("The query is too complex: " + e.getOriginalMessage(), e);
-        }
+        JsonNode root = parse(tree);
         if (root.path("error").asBoolean()) {
             throw new SqlFailure(
                     root.path("error_type").asText().equals("parser")
@@ -46,6 +43,47 @@ final class QueryCheck {
         QueryCheck check = new QueryCheck(isRestricted);
         check.visit(root);
         return check.tables;
+    }
+
+    private static JsonNode parse(String tree) {
+        try {
+            return new ObjectMapper().readTree(tree);
+        } catch (JsonProcessingException e) {
+            throw new SqlFailure("The query is too complex: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /**
+     * Throws a {@link SqlFailure} if DuckDB would round decimals unasked. It does so in a UNION, a CASE and the like, where
+     * the common type would need more than 38 digits, as that of two sums with different scales does.
+     *
+     * @param plan the result of {@code json_serialize_plan}
+     */
+    static void requireExactDecimals(String plan, String query) {
+        requireExactDecimals(parse(plan), query);
+    }
+
+    private static void requireExactDecimals(JsonNode node, String query) {
+        if (node.path("type").asText().equals("OPERATOR_CAST")) {
+            List<JsonNode> from = node.at("/arguments/0").findParents("scale");
+            List<JsonNode> to = node.path("return_type").findParents("scale");
+            for (int i = 0; from.size() == to.size() && i < to.size(); i++) {
+                int scale = to.get(i).path("scale").asInt();
+                int needed = from.get(i).path("scale").asInt();
+                if (scale < needed && to.get(i).path("width").asInt() == Column.MAX_DIGITS && !castsTo(scale, query)) {
+                    throw new SqlFailure("The query combines decimals with " + scale + " and " + needed
+                            + " digits after the point, and DuckDB would round the latter. Cast the former, as in sum(x)::DECIMAL(38, "
+                            + needed + ").");
+                }
+            }
+        }
+        node.forEach(child -> requireExactDecimals(child, query));
+    }
+
+    /** A plan does not show which of its casts the query has asked for. */
+    private static boolean castsTo(int scale, String query) {
+        return query.replaceAll("\\s", "")
+                .matches("(?i).*(DEC|DECIMAL|NUMERIC)\\(38(," + scale + (scale == 0 ? ")?" : ")") + "\\).*");
     }
 
     private void visit(JsonNode node) {

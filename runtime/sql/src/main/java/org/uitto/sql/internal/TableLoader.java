@@ -15,6 +15,7 @@ import org.duckdb.DuckDBAppender;
 import org.duckdb.DuckDBConnection;
 import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.scan.Column;
+import org.uitto.tools.sql.SqlDatabase;
 
 /**
  * Creates one table. The rows wait as JSON in a staging table, because the scale of a decimal is only known after the
@@ -87,7 +88,9 @@ final class TableLoader {
     private static String typeOf(Column column, Set<String> asText) {
         List<Column> parts = column.parts();
         return switch (column.type()) {
-            case Column.DECIMAL -> "DECIMAL(" + Column.MAX_DIGITS + "," + column.scale() + ")";
+            case Column.DECIMAL ->
+                "DECIMAL(" + Math.max(SqlDatabase.MIN_DECIMAL_DIGITS, column.integerDigits() + column.scale()) + ","
+                        + column.scale() + ")";
             case Column.LIST -> typeOf(parts.get(0), asText) + "[]";
             case Column.MAP -> "MAP(" + typeOf(parts.get(0), asText) + ", " + typeOf(parts.get(1), asText) + ")";
             case Column.STRUCT ->

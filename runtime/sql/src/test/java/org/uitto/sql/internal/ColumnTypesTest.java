@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -34,16 +35,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
+import org.uitto.entity.EntityContext;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.CommandHandler;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.sql.internal.Nodes.Run;
+import scala.Option;
+import scala.collection.immutable.Range;
+import scala.collection.immutable.Seq;
+import scala.math.BigInt;
 
 /** SQL returns what {@link Records} returns, for each type of field. */
 @Tag("thorough")
@@ -104,6 +117,123 @@ class ColumnTypesTest {
 
     record Extreme(BigDecimal money, Instant never, Instant late, LocalTime fine) implements KryoSerializable {}
 
+    sealed interface Status extends KryoSerializable {}
+
+    /** A case object, as Scala compiles it. */
+    @SuppressWarnings("IdentifierName")
+    static final class Paid$ implements Status, scala.Product {
+        public static final Paid$ MODULE$ = new Paid$();
+
+        @Override
+        public String productPrefix() {
+            return "Paid";
+        }
+
+        @Override
+        public int productArity() {
+            return 0;
+        }
+
+        @Override
+        public Object productElement(int index) {
+            throw new IndexOutOfBoundsException(index);
+        }
+
+        @Override
+        public boolean canEqual(Object other) {
+            return other instanceof Paid$;
+        }
+    }
+
+    /** Scala compiles {@code Option[Int]} to {@code Option<Object>}. */
+    record Order(
+            scala.math.BigDecimal money,
+            BigInt huge,
+            Option<Object> count,
+            Option<Object> rate,
+            Option<Object> mixed,
+            Seq<Object> range,
+            Status status,
+            OptionalInt maybe,
+            Tax tax)
+            implements KryoSerializable {}
+
+    /** Scala 3 compiles a field without its type arguments. */
+    @SuppressWarnings({"rawtypes", "unchecked"})
+    static final class Tax implements KryoSerializable {
+        private final Option rate;
+
+        Tax(Option<BigDecimal> rate) {
+            this.rate = rate;
+        }
+
+        public Option<BigDecimal> rate() {
+            return rate;
+        }
+    }
+
+    record Bill(BigDecimal net, BigDecimal rate, LocalDateTime due, Payment payment) implements KryoSerializable {}
+
+    record Balance(long cents) implements KryoSerializable {}
+
+    record StoredBalance(String text) implements KryoSerializable {}
+
+    private static final SnapshotAdapter<Balance> AS_TEXT = new SnapshotAdapter<>() {
+        @Override
+        public Object toJournal(Balance balance) {
+            return new StoredBalance(Long.toString(balance.cents()));
+        }
+
+        @Override
+        public Balance fromJournal(Object stored) {
+            return new Balance(Long.parseLong(((StoredBalance) stored).text()));
+        }
+    };
+
+    static final class BalanceRecord extends RecordBehavior<Balance> {
+        BalanceRecord(EntityContext<RecordCommand<Balance>> context) {
+            super(context);
+        }
+
+        @Override
+        public SnapshotAdapter<Balance> snapshotAdapter() {
+            return AS_TEXT;
+        }
+    }
+
+    record SetBalance(Balance balance, ActorRef<Balance> replyTo) implements KryoSerializable {}
+
+    static final class Wallet extends EventSourcedBehavior<SetBalance, Balance, Balance> {
+        Wallet(String id) {
+            super(PersistenceId.of("Wallet", id));
+        }
+
+        @Override
+        @SuppressWarnings("NullAway") // Pekko allows it.
+        protected Balance emptyState() {
+            return null;
+        }
+
+        @Override
+        protected CommandHandler<SetBalance, Balance, Balance> commandHandler() {
+            return (state, set) -> Effect().persist(set.balance()).thenReply(set.replyTo(), after -> after);
+        }
+
+        @Override
+        protected EventHandler<Balance, Balance> eventHandler() {
+            return (state, balance) -> balance;
+        }
+
+        @Override
+        public SnapshotAdapter<Balance> snapshotAdapter() {
+            return AS_TEXT;
+        }
+    }
+
+    private static final EntityTypeKey<RecordCommand<Order>> ORDER = RecordBehavior.typeKey("Orders");
+    private static final EntityTypeKey<RecordCommand<Bill>> BILL = RecordBehavior.typeKey("Bill");
+    private static final EntityTypeKey<RecordCommand<Balance>> BALANCE = RecordBehavior.typeKey("Balance");
+    private static final EntityTypeKey<SetBalance> WALLET = EntityTypeKey.create(SetBalance.class, "Wallet");
     private static final EntityTypeKey<RecordCommand<Everything>> EVERYTHING = RecordBehavior.typeKey("Everything");
     private static final EntityTypeKey<RecordCommand<Extreme>> EXTREME = RecordBehavior.typeKey("Extreme");
     private static final EntityTypeKey<RecordCommand<Payment>> PAYMENT = RecordBehavior.typeKey("Payment");
@@ -121,6 +251,10 @@ class ColumnTypesTest {
                     sharding.init(Entity.of(EVERYTHING, context -> new RecordBehavior<Everything>(context) {}));
                     sharding.init(Entity.of(EXTREME, context -> new RecordBehavior<Extreme>(context) {}));
                     sharding.init(Entity.of(PAYMENT, context -> new RecordBehavior<Payment>(context) {}));
+                    sharding.init(Entity.of(ORDER, context -> new RecordBehavior<Order>(context) {}));
+                    sharding.init(Entity.of(BILL, context -> new RecordBehavior<Bill>(context) {}));
+                    sharding.init(Entity.of(BALANCE, BalanceRecord::new));
+                    sharding.init(Entity.of(WALLET, context -> new Wallet(context.getEntityId())));
                 },
                 "a");
     }
@@ -226,8 +360,8 @@ class ColumnTypesTest {
             }
             assertEquals(
                     "VARCHAR VARCHAR BOOLEAN TINYINT SMALLINT INTEGER BIGINT FLOAT DOUBLE VARCHAR VARCHAR VARCHAR INTEGER VARCHAR"
-                            + " DECIMAL(38,11) DECIMAL(38,0) UUID VARCHAR TIMESTAMP_NS DATE TIME TIMESTAMP_NS VARCHAR VARCHAR BLOB"
-                            + " STRUCT(price DECIMAL(38,11), bytes BLOB, \"at\" TIMESTAMP_NS, payment VARCHAR)[] VARCHAR[] BIGINT[]"
+                            + " DECIMAL(35,11) DECIMAL(37,0) UUID VARCHAR TIMESTAMP_NS DATE TIME TIMESTAMP_NS VARCHAR VARCHAR BLOB"
+                            + " STRUCT(price DECIMAL(35,11), bytes BLOB, \"at\" TIMESTAMP_NS, payment VARCHAR)[] VARCHAR[] BIGINT[]"
                             + " MAP(VARCHAR, DOUBLE) MAP(INTEGER, VARCHAR[]) JSON STRUCT(\"value\" INTEGER, children VARCHAR[])",
                     JSON.readTree(nodes.run(
                                             "sql",
@@ -249,7 +383,7 @@ class ColumnTypesTest {
         } else if (value instanceof Double || value instanceof Float) {
             assertEquals(((Number) value).doubleValue(), Double.parseDouble(text));
         } else if (value instanceof Number) {
-            assertEquals(0, new BigDecimal(value.toString()).compareTo(cell.decimalValue()), value + " " + cell);
+            assertEquals(0, new BigDecimal(value.toString()).compareTo(new BigDecimal(text)), value + " " + cell);
         } else if (value instanceof Instant || value instanceof LocalDateTime) {
             LocalDateTime time = LocalDateTime.parse(text.replace(' ', 'T'));
             assertEquals(value, value instanceof Instant ? time.toInstant(ZoneOffset.UTC) : time);
@@ -307,6 +441,78 @@ class ColumnTypesTest {
             assertTrue(
                     run.err().contains("Extreme.money is text") && run.err().contains("Extreme.never is text"),
                     run::err);
+        }
+    }
+
+    private static Order order(String money, int count, Object mixed) {
+        return new Order(
+                scala.math.BigDecimal.exact(money),
+                BigInt.apply(Long.MAX_VALUE),
+                Option.apply(count),
+                Option.apply(count == 9 ? 0.5f : null),
+                Option.apply(mixed),
+                new Range.Inclusive(count, 11, 1),
+                Paid$.MODULE$,
+                count == 9 ? OptionalInt.of(count) : OptionalInt.empty(),
+                new Tax(Option.apply(new BigDecimal("0.1"))));
+    }
+
+    @Test
+    void computesWithScalaTypesAndOptionalNumbers() throws IOException {
+        try (Nodes nodes = start("uitto.entities.groups = 4")) {
+            nodes.create(ORDER, Map.of("1", order("12345678901234567.89", 9, 1), "2", order("0.02", 10, "a")));
+
+            Run run = nodes.run("sql", """
+                    select sum(money), sum(huge), max(count), sum(rate), list(mixed::text order by id), min(range),
+                    sum(maybe), sum(tax.rate) from Orders where status = 'Paid'""", "--csv");
+
+            assertEquals(
+                    "12345678901234567.91,18446744073709551614,10,0.5,\"[1, '\"\"a\"\"']\",\"[9, 10, 11]\",9,0.2",
+                    run.lines().get(1));
+        }
+    }
+
+    @Test
+    void aQueryRoundsNoDecimalAndNoDayUnasked() throws IOException {
+        try (Nodes nodes = start(Nodes.SHARED_LOG)) {
+            LocalDateTime endOfYear = LocalDate.of(2026, 12, 31).atTime(LocalTime.MAX);
+            Cash cash = new Cash(new BigDecimal("12345678901234567.89"), "");
+            nodes.create(
+                    BILL, Map.of("1", new Bill(new BigDecimal("19.99"), new BigDecimal("0.0725"), endOfYear, cash)));
+
+            Run run = nodes.run(
+                    "sql",
+                    """
+                    select least(net, rate), if(net > 0, 0.005, net), net * net * 2000000000, rate::decimal(38, 2),
+                    payment.amount::decimal(38, 2), year(due), due::date, due from Bill""",
+                    "select sum(net)::decimal(38, 4) from Bill union all select sum(rate) from Bill order by 1",
+                    "--csv");
+            Run sums = nodes.run("sql", "select sum(net) from Bill union all select sum(rate) from Bill");
+
+            assertEquals(
+                    "0.0725,0.005,799200200000.0000,0.07,12345678901234567.89,2026,\"2026-12-31\",\"2026-12-31 23:59:59.999999\"",
+                    run.lines().get(1));
+            assertEquals(List.of("0.0725", "19.9900"), run.lines().subList(4, 6));
+            assertTrue(run.err().contains("Bill.due has only microseconds"), run::err);
+            assertEquals(1, sums.exitCode());
+            assertTrue(sums.err().contains("sum(x)::DECIMAL(38, 4)"), sums::err);
+        }
+    }
+
+    @Test
+    void hasTheRecordOrElseTheStoredFormOfASnapshotAdapter() throws IOException {
+        try (Nodes nodes = start(Nodes.SHARED_LOG)) {
+            nodes.create(BALANCE, Map.of("1", new Balance(5)));
+            ClusterSharding.get(nodes.system("a"))
+                    .entityRefFor(WALLET, "1")
+                    .<Balance>ask(replyTo -> new SetBalance(new Balance(7), replyTo), Nodes.TIMEOUT)
+                    .toCompletableFuture()
+                    .join();
+
+            assertEquals(
+                    List.of("{\"id\":\"1\",\"cents\":5}", "{\"id\":\"1\",\"text\":\"7\"}"),
+                    nodes.run("sql", "from Balance", "select * exclude (class) from Wallet", "--json")
+                            .lines());
         }
     }
 

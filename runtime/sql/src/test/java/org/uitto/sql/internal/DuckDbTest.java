@@ -56,6 +56,12 @@ class DuckDbTest {
     }
 
     @Test
+    void refusesToRoundNestedDecimalsUnlessTheQueryCastsThem() {
+        assertRefused("DECIMAL(38, 3)", "select coalesce([{a: sum(0.125)}], [{a: sum(1.5)}])", LIMITS);
+        assertEquals(List.of("0.1"), column("select sum(0.125)::Numeric( 38, 1 )", LIMITS));
+    }
+
+    @Test
     void cutsRowsAndCellsButKeepsTheOrder() {
         assertEquals(
                 List.of("29999\u2026", "29999\u2026"),

@@ -64,6 +64,11 @@ final class Nodes implements AutoCloseable {
     }
 
     void start(String name) {
+        start(name, settings, application);
+    }
+
+    /** Starts a node with other settings and entity types than the rest. */
+    void start(String name, String ownSettings, Consumer<ClusterSharding> ownApplication) {
         String members = ports.entrySet().stream()
                 .map(node -> "uitto.members." + node.getKey() + " = \"127.0.0.1:" + node.getValue() + "\"\n")
                 .collect(Collectors.joining());
@@ -80,9 +85,9 @@ final class Nodes implements AutoCloseable {
                                 name,
                                 ConfigUtil.quoteString(folder.resolve(name).toString()))
                         + members
-                        + settings)));
+                        + ownSettings)));
         systems.put(name, system);
-        application.accept(ClusterSharding.get(system));
+        ownApplication.accept(ClusterSharding.get(system));
     }
 
     ActorSystem<Void> system(String name) {

@@ -25,6 +25,7 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
+import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.sql.internal.Nodes.Run;
 
@@ -127,17 +128,19 @@ class SqlCommandTest {
             Path parquet = folder.resolve("it's.parquet");
             Path database = folder.resolve("all.duckdb");
             Path csv = folder.resolve("names.csv");
-            String large = "select sum(9007199254740993) as total from Customer";
+            String large = "select sum(9007199254740993) as total, interval 1 microsecond as span from Customer";
             assertEquals(new Run(0, "", ""), nodes.run("sql", large, "--output", parquet.toString()));
             assertEquals(new Run(0, "", ""), nodes.run("sql", "--output", database.toString()));
             assertEquals(new Run(0, "", ""), nodes.run("sql", "select 'ä' as a", "--output", csv.toString()));
             assertEquals("\ufeff\"a\"\n\"ä\"\n", Files.readString(csv));
             try (Connection other = DriverManager.getConnection("jdbc:duckdb:" + database);
                     Statement statement = other.createStatement();
-                    ResultSet row = statement.executeQuery(
-                            "select total::text, (" + SUM + ")::text from " + DuckDb.literal(parquet.toString()))) {
+                    ResultSet row = statement.executeQuery("select total::text, (" + SUM + ")::text, span::text from "
+                            + DuckDb.literal(parquet.toString()))) {
                 assertTrue(row.next());
-                assertEquals(List.of("27021597764222979", "240.28"), List.of(row.getString(1), row.getString(2)));
+                assertEquals(
+                        List.of("27021597764222979", "240.28", "00:00:00.000001"),
+                        List.of(row.getString(1), row.getString(2), row.getString(3)));
             }
             assertFails(2, "exists", nodes.run("sql", large, "--output", parquet.toString()));
             assertFails(
@@ -190,6 +193,57 @@ class SqlCommandTest {
 
             assertEquals(5, before.size());
             assertEquals(before, nodes.run("export", "Invoice", "--one-moment").lines());
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void listsTheOtherTablesIfNoNodeRunsAType() throws IOException {
+        try (Nodes nodes = start(Nodes.SHARED_LOG)) {
+            nodes.kill("a");
+            nodes.start(
+                    "a",
+                    Nodes.SHARED_LOG,
+                    sharding ->
+                            sharding.init(Entity.of(CUSTOMER, context -> new RecordBehavior<Customer>(context) {})));
+            nodes.records(CUSTOMER).blocking().get("c1");
+
+            Run run = nodes.run("sql", "--csv");
+
+            assertEquals(3, run.lines().size(), run::toString);
+            assertTrue(run.err().contains("The list lacks Invoice"), run::err);
+        }
+    }
+
+    record NextCustomer(String name, boolean isBlocked) implements KryoSerializable {}
+
+    private static String releaseWith(Class<?> customer) {
+        return "uitto { entities.groups = 2, kryo.registrations { \"" + customer.getName() + "\" = 5000 } }";
+    }
+
+    @Test
+    @Tag("thorough")
+    void namesTheColumnsThatSomeGroupsLackInARollingUpdate() throws IOException {
+        EntityTypeKey<RecordCommand<NextCustomer>> next = RecordBehavior.typeKey("Customer");
+        try (Nodes nodes = new Nodes(
+                folder,
+                releaseWith(Customer.class),
+                sharding -> sharding.init(Entity.of(CUSTOMER, context -> new RecordBehavior<Customer>(context) {})),
+                "a",
+                "b")) {
+            nodes.records(CUSTOMER).blocking().all();
+            nodes.kill("b");
+            nodes.start(
+                    "b",
+                    releaseWith(NextCustomer.class),
+                    sharding ->
+                            sharding.init(Entity.of(next, context -> new RecordBehavior<NextCustomer>(context) {})));
+
+            Waiting.waitAtMost(Nodes.TIMEOUT).until(() -> {
+                nodes.run("transfer", "entities-Customer", "a");
+                nodes.run("transfer", "entities2-Customer", "b");
+                return nodes.run("sql", "from Customer").err().contains("Some rows have NULL in [Customer.isBlocked]");
+            });
         }
     }
 

@@ -13,6 +13,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.actor.UnsupportedBehaviorException;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
+import org.uitto.entity.records.RecordBehavior;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -124,14 +125,19 @@ public final class EntityInspector<Command> {
         return stateClass == Object.class ? List.of(behavior.getClass()) : List.of(behavior.getClass(), stateClass);
     }
 
-    /** Returns the declared class of the stored states; {@code Object} if it is unknown. Thread-safe. */
-    Class<?> storedStateClass() {
+    /** Returns the declared class of the records, or else of the stored states; {@code Object} if it is unknown. Thread-safe. */
+    Class<?> rowClass() {
         if (example == null) {
             return Object.class;
         }
         HandlerRunner<?, ?, ?> runner = HandlerRunner.ofEntity(behaviors.apply(exampleId));
         Object empty = storedEmptyState(runner);
-        return empty == null || runner.stateClass().isInstance(empty) ? runner.stateClass() : empty.getClass();
+        if (empty == null) {
+            return runner.hasSnapshotAdapter() && !(example instanceof RecordBehavior)
+                    ? Object.class
+                    : runner.stateClass();
+        }
+        return runner.stateClass().isInstance(empty) ? runner.stateClass() : empty.getClass();
     }
 
     boolean isRestoreAware() {

@@ -145,7 +145,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                         key,
                         setup.history().node(),
                         definition.hostedClasses.get(0),
-                        definition.inspector::storedStateClass,
+                        definition.inspector::rowClass,
                         definition::passiveBehavior));
         this.groupCount = new GroupCount(setup, effects);
         this.invoker = new EntityInvoker<>(

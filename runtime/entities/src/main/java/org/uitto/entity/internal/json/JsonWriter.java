@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.json;
 
 import java.lang.reflect.Array;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -47,6 +48,7 @@ public final class JsonWriter {
     private final Map<Class<?>, List<LabeledField>> objects = new HashMap<>();
 
     private final int maxLength;
+    private boolean quotesDecimals;
 
     /** Creates a writer for many {@linkplain #toLine lines} of at most about {@code maxLength} characters. Not thread-safe. */
     public JsonWriter(int maxLength) {
@@ -66,12 +68,15 @@ public final class JsonWriter {
 
     /** Writes a part of a value, as it appears within the whole. */
     public static String toJson(@Nullable Object value, DeclaredType declared) {
-        return toJson(value, declared, Integer.MAX_VALUE);
+        JsonWriter writer = new JsonWriter(Integer.MAX_VALUE);
+        writer.write(value, declared);
+        return writer.json.toString();
     }
 
-    /** Writes a part of a value, and gives up like {@link #toJson(Object, int)}. */
-    public static String toJson(@Nullable Object value, DeclaredType declared, int maxLength) {
+    /** Writes a part of a value with decimals as strings, which no parser rounds. Gives up like {@link #toJson(Object, int)}. */
+    public static String toExactJson(@Nullable Object value, DeclaredType declared, int maxLength) {
         JsonWriter writer = new JsonWriter(maxLength);
+        writer.quotesDecimals = true;
         writer.write(value, declared);
         return writer.json.toString();
     }
@@ -105,6 +110,8 @@ public final class JsonWriter {
             writeString(text);
         } else if (value instanceof Integer || value instanceof Long) {
             json.append(((Number) value).longValue());
+        } else if (quotesDecimals && (value instanceof BigDecimal || value instanceof scala.math.BigDecimal)) {
+            writeString(value.toString());
         } else if (value == null || value instanceof Boolean || isJsonNumber(value)) {
             json.append(value);
         } else if (value instanceof Done) { // The stored form of a null state.

@@ -24,6 +24,9 @@ public record Column(String name, List<String> types, int integerDigits, int sca
     public static final String LIST = "LIST";
     public static final String MAP = "MAP";
 
+    /** An alias of {@code TIMESTAMP}, for a column that loses its nanoseconds. It is the only inexact type. */
+    public static final String INEXACT_TIMESTAMP = "DATETIME";
+
     /** The precision of the largest decimal type. */
     public static final int MAX_DIGITS = 38;
 
@@ -36,7 +39,11 @@ public record Column(String name, List<String> types, int integerDigits, int sca
 
     /** Returns a column that holds the values of both, such as those of two groups, or of two classes. */
     public Column merge(Column other) {
-        List<String> common = types.stream().filter(other.types::contains).toList();
+        // The shorter list has the better order, because more values have determined it.
+        List<String> common = (other.types.size() < types.size() ? other.types : types)
+                .stream()
+                        .filter(type -> types.contains(type) && other.types.contains(type))
+                        .toList();
         Map<String, Column> merged = new LinkedHashMap<>();
         if (!common.isEmpty()) {
             Stream.concat(parts.stream(), other.parts.stream())

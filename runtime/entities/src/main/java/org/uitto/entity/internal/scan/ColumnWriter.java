@@ -2,6 +2,7 @@ package org.uitto.entity.internal.scan;
 
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -13,6 +14,7 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Currency;
 import java.util.Date;
@@ -21,6 +23,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
@@ -34,6 +39,8 @@ import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.CollectionContents;
 import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.FieldModel;
+import org.uitto.kryo.internal.ScalaClasses;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Writes the values of one declared type as JSON from which SQL reads them exactly, and describes their
@@ -45,7 +52,14 @@ abstract class ColumnWriter {
     private static final String TIMESTAMP = "TIMESTAMP";
 
     /** The types whose text is their whole value, and for which SQL has no exact type. */
-    private static final Set<Class<?>> TEXTS = Set.of(String.class, Character.class, URI.class, Currency.class);
+    private static final Set<Class<?>> TEXTS =
+            Set.of(String.class, Character.class, URI.class, Currency.class, scala.Enumeration.Value.class);
+
+    private static final Set<Class<?>> DECIMALS =
+            Set.of(BigDecimal.class, BigInteger.class, scala.math.BigDecimal.class, scala.math.BigInt.class);
+
+    private static final Map<Class<?>, Class<?>> OPTIONAL_NUMBERS = Map.of(
+            OptionalInt.class, Integer.class, OptionalLong.class, Long.class, OptionalDouble.class, Double.class);
 
     /** The types of the keys of an SQL map. Different keys of these have different texts. */
     private static final Set<Class<?>> KEYS = Set.of(
@@ -77,6 +91,12 @@ abstract class ColumnWriter {
             write(optional.orElse(null), json);
         } else if (value instanceof scala.Option<?> option) {
             write(option.isEmpty() ? null : option.get(), json);
+        } else if (value instanceof OptionalInt optional) {
+            write(optional.isPresent() ? optional.getAsInt() : null, json);
+        } else if (value instanceof OptionalLong optional) {
+            write(optional.isPresent() ? optional.getAsLong() : null, json);
+        } else if (value instanceof OptionalDouble optional) {
+            write(optional.isPresent() ? optional.getAsDouble() : null, json);
         } else if (value == null) {
             json.append("null");
         } else if (!declared.isInstance(value)) {
@@ -106,11 +126,11 @@ abstract class ColumnWriter {
     /** @param enclosing the classes whose fields are being described. A recursive type has no SQL type */
     private static ColumnWriter of(DeclaredType declared, Set<Class<?>> enclosing) {
         Class<?> type = MethodType.methodType(declared.raw()).wrap().returnType();
-        ColumnWriter scalar = scalarOf(type);
+        ColumnWriter scalar = scalarOf(OPTIONAL_NUMBERS.getOrDefault(type, type));
         if (scalar != null) {
             return scalar;
         } else if (type == Optional.class || type == scala.Option.class) {
-            return of(declared.argument(0, 1), enclosing);
+            return ofArgument(declared, 0, 1, enclosing);
         }
         // The type arguments of an application's collection need not be those of its elements.
         boolean isLibrary = ClassPathIndex.isLibraryClass(type);
@@ -119,9 +139,9 @@ abstract class ColumnWriter {
                 Collection.class.isAssignableFrom(type) || scala.collection.Iterable.class.isAssignableFrom(type);
         Class<?> key = declared.argument(0, 2).raw();
         if (isLibrary && isMap && (KEYS.contains(key) || key.isEnum())) {
-            return new Entries(of(key), of(declared.argument(1, 2), enclosing));
+            return new Entries(of(key), ofArgument(declared, 1, 2, enclosing));
         } else if (type.isArray() || (isLibrary && isList && !isMap)) {
-            return new Elements(of(declared.argument(0, 1), enclosing));
+            return new Elements(ofArgument(declared, 0, 1, enclosing));
         } else if (!isMap && !isList && !enclosing.contains(type) && isStruct(type)) {
             Struct struct = new Struct(type);
             struct.addFieldsOf(type, value -> value, enclosing);
@@ -130,7 +150,41 @@ abstract class ColumnWriter {
         return new Text(
                 Object.class,
                 List.of(Column.JSON),
-                value -> JsonWriter.toJson(value, declared, ExportWriter.MAX_LINE_CHARS));
+                value -> JsonWriter.toExactJson(value, declared, ExportWriter.MAX_LINE_CHARS));
+    }
+
+    private static ColumnWriter ofArgument(DeclaredType container, int index, int count, Set<Class<?>> enclosing) {
+        DeclaredType argument = container.argument(index, count);
+        return argument.raw() == Object.class && ScalaClasses.isOfLibrary(container.raw())
+                ? new Erased()
+                : of(argument, enclosing);
+    }
+
+    /** Scala 3 writes the type arguments only for the accessor. */
+    private static DeclaredType typeOf(FieldModel field) {
+        return field.type().getTypeParameters().length == 0
+                        || !field.declaredType().arguments().isEmpty()
+                ? field.declaredType()
+                : Arrays.stream(field.field().getDeclaringClass().getMethods())
+                        .filter(method -> method.getName().equals(field.name())
+                                && method.getParameterCount() == 0
+                                && method.getReturnType() == field.type())
+                        .findFirst()
+                        .map(Method::getGenericReturnType)
+                        .map(DeclaredType::of)
+                        .orElse(field.declaredType());
+    }
+
+    /** Returns whether a type is Scala's form of an enum: all its values are case objects. */
+    private static boolean hasOnlyCaseObjects(Class<?> type) {
+        List<Class<?>> concrete = ClassPathIndex.isLibraryClass(type) || !Modifier.isAbstract(type.getModifiers())
+                ? List.of()
+                : ClassModel.subtypesOf(type).stream()
+                        .filter(each -> !Modifier.isAbstract(each.getModifiers()))
+                        .toList();
+        return !concrete.isEmpty()
+                && concrete.stream()
+                        .allMatch(each -> ScalaClasses.isSingleton(each) && scala.Product.class.isAssignableFrom(each));
     }
 
     private static boolean isStruct(Class<?> type) {
@@ -148,10 +202,10 @@ abstract class ColumnWriter {
             return new Literal(type, INTEGER_TYPES.subList(INTEGERS.indexOf(type), INTEGERS.size()));
         } else if (type == Float.class || type == Double.class) {
             return new Literal(type, type == Float.class ? List.of("FLOAT", "DOUBLE") : List.of("DOUBLE"));
-        } else if (type == BigDecimal.class || type == BigInteger.class) {
+        } else if (DECIMALS.contains(type)) {
             return new Decimal(type);
         } else if (type == Instant.class || type == LocalDateTime.class || type == Date.class) {
-            return new Time(type, TIMESTAMP_NS, TIMESTAMP);
+            return new Time(type, TIMESTAMP_NS, TIMESTAMP, Column.INEXACT_TIMESTAMP);
         } else if (type == LocalDate.class) {
             return new Time(type, "DATE");
         } else if (type == LocalTime.class) {
@@ -167,6 +221,8 @@ abstract class ColumnWriter {
                             .formatHex(value instanceof ByteString bytes ? bytes.toArrayUnsafe() : (byte[]) value));
         } else if (type.isEnum()) {
             return new Text(type, List.of(Column.TEXT), value -> ((Enum<?>) value).name());
+        } else if (hasOnlyCaseObjects(type)) {
+            return new Text(type, List.of(Column.TEXT), value -> ((scala.Product) value).productPrefix());
         }
         boolean isText = TEXTS.contains(type) || (type.getPackageName().equals("java.time") && !type.isArray());
         return isText ? new Text(type, List.of(Column.TEXT), Object::toString) : null;
@@ -188,7 +244,7 @@ abstract class ColumnWriter {
         }
     }
 
-    private static final class Text extends ColumnWriter {
+    private static class Text extends ColumnWriter {
         private final Function<Object, String> toText;
 
         Text(Class<?> declared, List<String> types, Function<Object, String> toText) {
@@ -208,6 +264,34 @@ abstract class ColumnWriter {
         }
     }
 
+    /**
+     * Writes the contents of a Scala container whose type argument is erased, as that of {@code Option[Int]} is. They
+     * are JSON unless all have one kind of primitive class.
+     */
+    private static final class Erased extends Text {
+        Erased() {
+            super(
+                    Object.class,
+                    List.of(Column.JSON, "BIGINT", "DOUBLE", "BOOLEAN"),
+                    value -> value instanceof Double || value instanceof Float
+                            ? Double.toString(((Number) value).doubleValue())
+                            : JsonWriter.toExactJson(value, DeclaredType.UNKNOWN, ExportWriter.MAX_LINE_CHARS));
+        }
+
+        @Override
+        void writePresent(Object value, StringBuilder json) {
+            String own = INTEGERS.contains(value.getClass())
+                    ? "BIGINT"
+                    : value instanceof Double || value instanceof Float
+                            ? "DOUBLE"
+                            : value instanceof Boolean ? "BOOLEAN" : "";
+            boolean isPossible = types.contains(own);
+            types.clear();
+            types.addAll(isPossible ? List.of(own, Column.JSON) : List.of(Column.JSON));
+            super.writePresent(value, json);
+        }
+    }
+
     /** A class does not declare the scale of its decimals, so it is the highest of the values. */
     private static final class Decimal extends ColumnWriter {
         private int integerDigits;
@@ -219,7 +303,8 @@ abstract class ColumnWriter {
 
         @Override
         void writePresent(Object value, StringBuilder json) {
-            BigDecimal number = value instanceof BigInteger integer ? new BigDecimal(integer) : (BigDecimal) value;
+            Object plain = value instanceof scala.math.ScalaNumber wrapper ? wrapper.underlying() : value;
+            BigDecimal number = plain instanceof BigInteger integer ? new BigDecimal(integer) : (BigDecimal) plain;
             long digits = Math.min(Column.MAX_DIGITS + 1, (long) number.precision() - number.scale());
             integerDigits = (int) Math.max(integerDigits, digits);
             scale = Math.max(scale, number.scale());
@@ -256,6 +341,11 @@ abstract class ColumnWriter {
             if (time instanceof LocalDateTime local) {
                 onYear(local.getYear());
                 onNanos(local.get(ChronoField.NANO_OF_SECOND));
+                // DuckDB's date functions round to microseconds, and would put the end of a day into the next one.
+                if (local.get(ChronoField.SECOND_OF_MINUTE) == 59
+                        && local.get(ChronoField.NANO_OF_SECOND) >= 999_999_500) {
+                    types.remove(TIMESTAMP_NS);
+                }
             } else if (time instanceof LocalDate date) {
                 onYear(date.getYear());
             } else if (time instanceof LocalTime local) {
@@ -276,7 +366,7 @@ abstract class ColumnWriter {
 
         private void onNanos(int nanos) {
             if (nanos % 1_000 != 0) {
-                types.removeIf(type -> !type.endsWith("_NS"));
+                types.removeAll(List.of(TIMESTAMP, "TIME"));
             }
         }
     }
@@ -295,7 +385,9 @@ abstract class ColumnWriter {
                     ? IntStream.range(0, Array.getLength(value))
                             .mapToObj(i -> Array.get(value, i))
                             .toList()
-                    : value instanceof Collection<?> collection ? collection : itemsOf(value);
+                    : value instanceof scala.collection.Iterable<?> elements // The items of a range are its bounds.
+                            ? CollectionConverters.asJava(elements)
+                            : (Collection<?>) value;
             String separator = "";
             json.append('[');
             for (Object item : items) {
@@ -388,10 +480,7 @@ abstract class ColumnWriter {
             Set<Class<?>> inner = new HashSet<>(enclosing);
             inner.add(type);
             for (FieldModel field : ClassModel.of(type).serializedFields()) {
-                add(
-                        field.name(),
-                        value -> field.read(owner.apply(value)),
-                        ColumnWriter.of(field.declaredType(), inner));
+                add(field.name(), value -> field.read(owner.apply(value)), ColumnWriter.of(typeOf(field), inner));
             }
         }
 

@@ -104,13 +104,18 @@ public final class HeldEntities implements AutoCloseable {
     /** Returns a private copy of the record in an entity, whose type {@linkplain HeldType#hasRecords has records}. */
     public Object record(String id, EntityRecord entity) {
         try {
-            Object stored = codec.wake(stored(id, entity));
-            return registry.hasSnapshotAdapter
-                    ? HandlerRunner.ofEntity(type().behaviors().apply(id)).fromSnapshot(stored)
-                    : stored;
+            return value(id, entity);
         } catch (KryoSerializationException e) {
             throw unreadable(id, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns a private copy of an entity's record, or else of its stored state. */
+    Object value(String id, EntityRecord entity) throws KryoSerializationException {
+        Object stored = codec.wake(stored(id, entity));
+        return registry.hasSnapshotAdapter
+                ? HandlerRunner.ofEntity(type().behaviors().apply(id)).fromSnapshot(stored)
+                : stored;
     }
 
     RestingValue serializedRecord(String id, EntityRecord entity) throws KryoSerializationException {

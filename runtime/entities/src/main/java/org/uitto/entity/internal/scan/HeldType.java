@@ -12,7 +12,7 @@ import org.uitto.replicated.ReplicatedBehavior;
  * The properties of an entity type on one node that the readers of its held states need. Thread-safe.
  *
  * @param behavior the class of its behaviors, as far as it is known
- * @param stateClass returns the declared class of the stored states; {@code Object} if it is unknown
+ * @param stateClass returns the declared class of the records, or else of the stored states; {@code Object} if it is unknown
  * @param behaviors creates a behavior that receives no command
  */
 public record HeldType(

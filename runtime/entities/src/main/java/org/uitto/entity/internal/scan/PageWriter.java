@@ -118,7 +118,7 @@ final class PageWriter implements ChunkWriter.Pages {
         while (lines.text().length() < lengthBytes && rest.hasNext()) {
             Selected entity = rest.next();
             lastId = entity.id();
-            add(lastId, entity.record().orFailed(lastId), lines);
+            add(own, lastId, entity.record().orFailed(lastId), lines);
         }
         End end = endOf(selection);
         return new Chunk(
@@ -131,7 +131,7 @@ final class PageWriter implements ChunkWriter.Pages {
                 end == End.SELECTION && rows != null ? rows.shapes() : List.of());
     }
 
-    private void add(String id, EntityRecord record, ExportWriter lines) {
+    private void add(HeldEntities own, String id, EntityRecord record, ExportWriter lines) {
         int lengthBefore = lines.text().length();
         try {
             if (record instanceof FailedEntityRecord failed) {
@@ -139,7 +139,7 @@ final class PageWriter implements ChunkWriter.Pages {
             } else if (rows == null) {
                 lines.addState(id, record.sequenceNr(), record.times(), record.serialized(codec));
             } else {
-                rows.add(id, codec.wake(record.serialized(codec)), lines.text());
+                rows.add(id, own.value(id, record), lines.text());
             }
         } catch (KryoSerializationException | IllegalArgumentException e) {
             lines.text().setLength(lengthBefore);

@@ -76,10 +76,15 @@ final class RowWriter {
         text.append('\n');
     }
 
-    /** Returns the shapes by their numbers, each as a struct. */
+    /** Returns the shapes by their numbers, each as a struct with the name of its class; that of the declared class is empty. */
     List<Column> shapes() {
-        return shapes.values().stream()
-                .map(shape -> shape.columns().describe(""))
+        return shapes.entrySet().stream()
+                .map(shape -> shape.getValue()
+                        .columns()
+                        .describe(
+                                shape.getKey().equals(declared)
+                                        ? ""
+                                        : shape.getKey().getName()))
                 .toList();
     }
 }

@@ -456,6 +456,10 @@ public final class HandlerRunner<Command, Event, State> {
         return storedForm == null ? state : storedForm.toSnapshot(state);
     }
 
+    public boolean hasSnapshotAdapter() {
+        return storedForm != null && storedForm.adaptsSnapshots();
+    }
+
     /** Returns the state whose stored form is {@code stored}. */
     @SuppressWarnings({"unchecked", "NullAway"}) // A behavior's state may be null, like its empty state.
     public State fromSnapshot(Object stored) {

@@ -35,7 +35,11 @@ public final class StoredFormAdapter<Event, State> {
 
     /** Returns whether the behavior has an event adapter or a snapshot adapter. */
     boolean hasAdapters() {
-        return adaptsEvents() || !(snapshots instanceof NoOpSnapshotAdapter);
+        return adaptsEvents() || adaptsSnapshots();
+    }
+
+    boolean adaptsSnapshots() {
+        return !(snapshots instanceof NoOpSnapshotAdapter);
     }
 
     private boolean adaptsEvents() {

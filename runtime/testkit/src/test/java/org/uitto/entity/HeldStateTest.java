@@ -104,6 +104,31 @@ class HeldStateTest {
 
     @Test
     @Tag("thorough")
+    void releasesTheStatesOfAReaderThatHasDied() {
+        cluster = NotebookCluster.stopped(1, 1);
+        cluster.settings().initialVersion(ProtocolVersion.PRESENT);
+        cluster.restart(NotebookCluster.CLIENT);
+        cluster.restartAll();
+        for (int i = 0; i < 3; i++) {
+            IDS.forEach(id -> cluster.write(List.of(id), "x".repeat(40_000)));
+        }
+        for (int i = 0; i < 4; i++) { // The proxy takes 100 requests at once.
+            IntStream.range(0, 64)
+                    .mapToObj(each -> open(cluster.client().scan().all(Format.EXPORT)))
+                    .toList()
+                    .forEach(this::pull);
+        }
+
+        cluster.restart(NotebookCluster.CLIENT);
+
+        Throwable failure = assertThrows(Throwable.class, this::all);
+        assertTrue(failure.toString().contains("already serves 256 large reads"), failure::toString);
+        cluster.world().runFor(Duration.ofSeconds(40));
+        assertEquals(IDS.size(), all().size());
+    }
+
+    @Test
+    @Tag("thorough")
     void endsAfterAnHourAlthoughItsReaderContinues() {
         cluster = NotebookCluster.started(1, false, ProtocolVersion.PRESENT);
         List<String> ids = IntStream.range(0, 200).mapToObj(i -> "n" + i).toList();

@@ -21,8 +21,8 @@ record StoredIds(List<List<String>> bySlice, boolean isComplete) {
     /** Reads enough ids for the page in {@code records}. Blocks. */
     static StoredIds read(StoreView view, DiskRecords records, PageQuery query) {
         List<List<String>> bySlice = new ArrayList<>();
-        PageQuery.Builder unchanged = query.new Builder();
-        while (query.firstSlice() + bySlice.size() < query.endSlice() && !unchanged.hasMore()) {
+        PageQuery.Builder existing = query.new Builder();
+        while (query.firstSlice() + bySlice.size() < query.endSlice() && !existing.hasMore()) {
             int slice = query.firstSlice() + bySlice.size();
             RowKey from = EntityKeys.of(EntityKeys.ENTITY, slice, query.startIn(slice));
             List<String> ids = new ArrayList<>();
@@ -33,15 +33,16 @@ record StoredIds(List<List<String>> bySlice, boolean isComplete) {
                         String id = EntityKeys.idOf(RowKey.ofStoreKey(key));
                         if (StoredEntityCodec.exists(value)) {
                             ids.add(id);
-                            if (records.changes().find(slice, id) == null) {
-                                unchanged.add(slice, id);
+                            StoredEntity change = records.changes().find(slice, id);
+                            if (change == null || change.record != null) {
+                                existing.add(slice, id);
                             }
                         }
-                        return !unchanged.hasMore();
+                        return !existing.hasMore();
                     });
             bySlice.add(ids);
         }
-        return new StoredIds(bySlice, !unchanged.hasMore());
+        return new StoredIds(bySlice, !existing.hasMore());
     }
 
     /** Returns the page in {@code records}; null if so many of these entities were deleted that more must be read. */

@@ -1,5 +1,7 @@
 package org.uitto.metrics;
 
+import org.uitto.replicated.internal.shared.SharedLog;
+import java.util.Comparator;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -12,10 +14,15 @@ import org.uitto.replicated.internal.machine.BusyTimes;
 
 /**
  * The per-group meters of a node, or of a client for the groups that it has sent commands to. If there are more groups
- * than the limit, the first ones in name order get meters, so all nodes choose the same. Not thread-safe.
+ * than the limit, the first ones in {@link #ORDER} get meters, so all nodes choose the same. Not thread-safe.
  */
 final class GroupMeterRegistry {
     private static final String GROUP = "group";
+
+    /** Shared logs come first, because their meters cover many types. The rest is by name. */
+    private static final Comparator<String> ORDER = Comparator.<String, Boolean>comparing(
+                    name -> !name.startsWith(SharedLog.PREFIX))
+            .thenComparing(Comparator.naturalOrder());
 
     private final Meters node;
     private final boolean isClient;
@@ -26,10 +33,10 @@ final class GroupMeterRegistry {
     private final FailedEntityMeters failedEntities;
     private final ViewMeters views;
     private final TypeMeters types;
-    private final TreeMap<String, ReplicaStatus> all = new TreeMap<>();
+    private final TreeMap<String, ReplicaStatus> all = new TreeMap<>(ORDER);
 
     /** The groups that have their own meters: a prefix of {@link #all}. */
-    private final TreeMap<String, GroupMeters> measured = new TreeMap<>();
+    private final TreeMap<String, GroupMeters> measured = new TreeMap<>(ORDER);
 
     private final Map<String, Meters> overloadMeters = new HashMap<>();
     private volatile Map<String, Long> overloads = Map.of();
@@ -78,7 +85,7 @@ final class GroupMeterRegistry {
             known.changed(status);
         } else if (measured.size() < maxGroups) {
             addMeters(status);
-        } else if (maxGroups > 0 && name.compareTo(measured.lastKey()) < 0) {
+        } else if (maxGroups > 0 && ORDER.compare(name, measured.lastKey()) < 0) {
             removeMeters(measured.lastKey());
             addMeters(status);
         }

@@ -112,6 +112,15 @@ class UittoMetricsTest {
         waitAtMost(Duration.ofMinutes(1))
                 .alias("the next group replaces a stopped one")
                 .until(() -> groups().equals(Set.of("three", "two")));
+        raft.start(ReplicatedActor.of("four", Counter::new));
+        raft.start(ReplicatedActor.of("five", Counter::new));
+        raft.start(ReplicatedActor.of("shared-main", Counter::new));
+        waitAtMost(Duration.ofMinutes(1))
+                .alias("a shared log comes first")
+                .until(() -> groups().equals(Set.of("shared-main", "five")));
+        for (String name : new String[] {"four", "five", "shared-main"}) {
+            raft.stop(name).toCompletableFuture().join();
+        }
 
         metrics.close();
         assertEquals("", registry.getMetersAsString());

@@ -75,6 +75,11 @@ final class LogRoutes {
         return own;
     }
 
+    /** Like {@link #resolve}, but asks whether the type has moved even if its route is known. */
+    CompletableFuture<Route> confirm(EntityTypeRouter router, EntityTypeKey<?> type) {
+        return router.confirm(timeout).thenCompose(layout -> resolve(router, type)).toCompletableFuture();
+    }
+
     /** A count takes the path of the commands. A second one cannot pass a gate that is still releasing them. */
     private CompletionStage<Route> probe(EntityTypeRouter router, EntityTypeKey<?> type, GroupLayout layout) {
         ActorRef<EntityCommand<Object>> host = router.host();

@@ -1,5 +1,6 @@
 package org.uitto.entity.transactions;
 
+import org.uitto.entity.internal.routing.SharedLogSettings;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -97,6 +98,9 @@ final class TransactionSender {
     /** The latest mark of each log that has replied to a request with a key. */
     private final Map<String, Long> marks = new ConcurrentHashMap<>();
 
+    /** The logs that were passed to {@link Transactions#in}, and are known to the settings or to a node. */
+    private final Set<String> validNames = ConcurrentHashMap.newKeySet();
+
     /** In the order of their numbers. Guarded by this object's lock. */
     private final List<Waiting> waiting = new ArrayList<>();
 
@@ -114,10 +118,26 @@ final class TransactionSender {
             List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {
         Request request = new Request(requestCount.incrementAndGet(), steps, mode, header, timeout);
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
-        if ((hasWaiting && header.isOrdered()) || !dispatch(request, routes::find, result)) {
+        List<Route> known = hasWaiting && header.isOrdered() ? null : knownRoutes(steps);
+        if (known == null || refusalOf(steps, known) != null) {
             enqueue(request, completedFuture(true), result);
+        } else {
+            dispatch(request, known, result);
         }
         return result;
+    }
+
+    /** Returns the route of each step; null if one is unknown. */
+    private @Nullable List<Route> knownRoutes(List<TransactionStep> steps) {
+        List<Route> known = new ArrayList<>(steps.size());
+        for (TransactionStep step : steps) {
+            Route route = routes.find(step.router());
+            if (route == null) {
+                return null;
+            }
+            known.add(route);
+        }
+        return known;
     }
 
     /** Sends a request once its routes are known and {@code delay} has ended. */
@@ -126,7 +146,7 @@ final class TransactionSender {
         request.steps.forEach(
                 step -> own.computeIfAbsent(step.router(), router -> routes.resolve(router, step.type())));
         CompletableFuture<Void> ready = CompletableFuture.allOf(
-                delay, CompletableFuture.allOf(own.values().toArray(CompletableFuture<?>[]::new)));
+                delay, allOf(own).thenCompose(found -> confirmIfRefused(request, own)));
         Waiting added = new Waiting(request, own, ready, result);
         synchronized (this) {
             int place = waiting.size();
@@ -138,6 +158,27 @@ final class TransactionSender {
         }
         var unused = ready.whenComplete((done, failure) -> sendReady());
         node.schedule(request.timeout, () -> expire(added));
+    }
+
+    private static CompletableFuture<Void> allOf(Map<EntityTypeRouter, CompletableFuture<Route>> own) {
+        return CompletableFuture.allOf(own.values().toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Replaces the routes of a request that they would refuse. They may precede a move, which only a sent request reveals. */
+    private CompletableFuture<Void> confirmIfRefused(
+            Request request, Map<EntityTypeRouter, CompletableFuture<Route>> own) {
+        if (refusalOf(request.steps, joined(request.steps, own)) != null) {
+            Map<EntityTypeRouter, EntityTypeKey<?>> types = new LinkedHashMap<>();
+            request.steps.forEach(step -> types.put(step.router(), step.type()));
+            types.forEach((router, type) -> own.replace(router, routes.confirm(router, type)));
+        }
+        return allOf(own);
+    }
+
+    private static List<Route> joined(List<TransactionStep> steps, Map<EntityTypeRouter, CompletableFuture<Route>> own) {
+        return steps.stream()
+                .map(step -> Objects.requireNonNull(own.get(step.router())).join())
+                .toList();
     }
 
     private synchronized void expire(Waiting request) {
@@ -160,11 +201,13 @@ final class TransactionSender {
             } else if (waiting.remove(each)) {
                 try {
                     each.ready.join();
-                    dispatch(
-                            each.request,
-                            router -> Objects.requireNonNull(each.routes.get(router))
-                                    .join(),
-                            each.result);
+                    List<Route> found = joined(each.request.steps, each.routes);
+                    IllegalStateException refusal = refusalOf(each.request.steps, found);
+                    if (refusal == null) {
+                        dispatch(each.request, found, each.result);
+                    } else {
+                        each.result.completeExceptionally(refusal);
+                    }
                 } catch (CompletionException e) {
                     Throwable cause = StageFailures.causeOf(e);
                     each.result.completeExceptionally(
@@ -187,36 +230,35 @@ final class TransactionSender {
                         .toList() + " was not sent: " + reason);
     }
 
-    /** Returns false if a route is unknown. */
-    private boolean dispatch(
-            Request request,
-            Function<EntityTypeRouter, @Nullable Route> routeOf,
-            CompletableFuture<TransactionOutcome> result) {
-        List<InPart> steps = new ArrayList<>(request.steps.size());
+    /** Returns why steps with these routes cannot be one transaction; null if they can. */
+    private static @Nullable IllegalStateException refusalOf(List<TransactionStep> steps, List<Route> found) {
         String log = null;
-        Set<String> formerLogs = new TreeSet<>();
-        for (TransactionStep step : request.steps) {
-            Route route = routeOf.apply(step.router());
-            if (route == null) {
-                return false;
-            } else if (route.log().isEmpty()
-                    || (log != null && !log.equals(route.log().get()))) {
-                result.completeExceptionally(
-                        outsideOfLog(step.type(), route, request.steps.get(0).type(), log));
-                return true;
+        for (int number = 0; number < steps.size(); number++) {
+            TransactionStep step = steps.get(number);
+            Route route = found.get(number);
+            if (route.log().isEmpty() || (log != null && !log.equals(route.log().get()))) {
+                return outsideOfLog(step.type(), route, steps.get(0).type(), log);
             } else if (step.onlyLog().isPresent() && !step.onlyLog().equals(route.log())) {
-                result.completeExceptionally(outsideOfLog("The transaction had no effect, because it is limited to "
+                return outsideOfLog("The transaction had no effect, because it is limited to "
                         + step.onlyLog().get() + ", but "
                         + step.type().name() + " is in " + route.log().get()
-                        + ". Check the name that is passed to Transactions.in."));
-                return true;
+                        + ". Check the name that is passed to Transactions.in.");
             }
             log = route.log().get();
-            steps.add(new InPart(route.part(), step.command()));
+        }
+        return null;
+    }
+
+    /** Sends a request whose steps have these routes, all to one log. */
+    private void dispatch(Request request, List<Route> found, CompletableFuture<TransactionOutcome> result) {
+        List<InPart> steps = new ArrayList<>(found.size());
+        Set<String> formerLogs = new TreeSet<>();
+        for (int number = 0; number < found.size(); number++) {
+            Route route = found.get(number);
+            steps.add(new InPart(route.part(), request.steps.get(number).command()));
             formerLogs.addAll(route.formerLogs());
         }
-        askUnlessStored(Objects.requireNonNull(log), formerLogs, steps, request, result);
-        return true;
+        askUnlessStored(found.get(0).log().orElseThrow(), formerLogs, steps, request, result);
     }
 
     /**
@@ -399,17 +441,22 @@ final class TransactionSender {
         return result;
     }
 
-    /** Returns the logs that may have a key. The nodes are asked for a named log only until they have listed it. */
+    /** Returns the logs that may have a key. A named log that the settings lack is searched for, until a node lists it. */
     private CompletionStage<List<String>> logs(Optional<String> onlyLog, boolean isFresh, Duration timeout) {
         if (onlyLog.isEmpty()) {
             return allLogs(isFresh, timeout);
         }
         String log = onlyLog.get();
-        return (logs.groups.contains(log) ? completedFuture(logs.groups) : allLogs(true, timeout)).thenApply(all -> {
+        if (validNames.contains(log)) {
+            return completedFuture(List.of(log));
+        }
+        boolean isConfigured = SharedLogSettings.isConfigured(node.system().settings().config(), log);
+        return (isConfigured ? completedFuture(List.of(log)) : node.sharedLogsWith(log, timeout)).thenApply(all -> {
             if (!all.contains(log)) {
                 throw new ReplicationException.NotLeader("The transaction was not sent, because no node runs the log "
                         + log + ". The logs are " + all + ". Check the name that is passed to Transactions.in.");
             }
+            validNames.add(log);
             return List.of(log);
         });
     }
@@ -419,7 +466,7 @@ final class TransactionSender {
         if (!isFresh && !known.groups.isEmpty() && node.nanoTime() - known.atNanos < MAX_AGE_OF_LOGS.toNanos()) {
             return completedFuture(known.groups);
         }
-        return node.sharedLogs(timeout).thenApply(groups -> {
+        return node.bootstrappedLogs(timeout).thenApply(groups -> {
             logs = new Logs(groups, node.nanoTime());
             return groups;
         });

@@ -1,5 +1,11 @@
 package org.uitto.internal.hosting;
 
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.internal.admin.Deadline;
+import org.uitto.role.GroupStatus;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import java.util.Set;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -35,6 +41,7 @@ public final class TypeLookup {
     private final Aliases aliases;
     private final Function<GroupId, Collection<String>> contacts;
     private final Map<GroupId, String> waitingHere = new ConcurrentSkipListMap<>();
+    private final Set<GroupId> logsWithData = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private volatile Map<GroupId, String> waitingElsewhere = Map.of();
 
@@ -118,6 +125,39 @@ public final class TypeLookup {
                 .thenApply(places -> {
                     places.logs().forEach(aliases::add);
                     return places;
+                });
+    }
+
+    /** Lists the logs of a node, except those that wait for their bootstrap, as a new one does throughout a rolling update. */
+    public CompletionStage<List<GroupId>> bootstrappedLogsAt(String contact, Duration timeout) {
+        Deadline deadline = Deadline.in(environment.system(), timeout);
+        return admin.groups(contact, timeout)
+                .thenCompose(groups -> StageResults.all(groups.stream()
+                        .filter(PlacementCensus::isLog)
+                        .map(log -> mayHaveData(log, contact, deadline).thenApply(may -> may ? List.of(log) : List.<GroupId>of()))
+                        .toList()))
+                .thenApply(logs -> logs.stream().flatMap(List::stream).toList());
+    }
+
+    /** Asks until the replica has read its journal. */
+    private CompletionStage<Boolean> mayHaveData(GroupId log, String contact, Deadline deadline) {
+        if (logsWithData.contains(log) || deadline.isExpired()) {
+            return completedFuture(true);
+        }
+        return admin.status(log, contact, false, INTERVAL)
+                .handle((status, failure) -> Optional.ofNullable(status)
+                        .map(ReplicaStatus::group)
+                        .filter(group -> group.role() != GroupStatus.Role.RECOVERING))
+                .thenCompose(found -> {
+                    if (found.isEmpty()) {
+                        CompletableFuture<Boolean> delay = new CompletableFuture<>();
+                        after(FIRST_DELAY, () -> delay.complete(true));
+                        return delay.thenCompose(done -> mayHaveData(log, contact, deadline));
+                    } else if (found.get().log().last().index() > 0) {
+                        logsWithData.add(log);
+                        return completedFuture(true);
+                    }
+                    return completedFuture(found.get().role() != GroupStatus.Role.NEWCOMER);
                 });
     }
 

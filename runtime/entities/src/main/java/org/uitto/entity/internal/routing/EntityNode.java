@@ -1,5 +1,9 @@
 package org.uitto.entity.internal.routing;
 
+import org.uitto.log.GroupId;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.Set;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -119,8 +123,23 @@ public class EntityNode {
 
     /** Asks the nodes for the groups of their shared logs. */
     public CompletionStage<List<String>> sharedLogs(Duration timeout) {
-        return SharedLogSearch.run(
-                operations().contacts(), contact -> operations().groups(contact, timeout));
+        return searchLogs(contact -> operations().groups(contact, timeout), logs -> !logs.isEmpty());
+    }
+
+    /** Like {@link #sharedLogs}, but waits for all nodes unless one reports {@code wanted}. */
+    public CompletionStage<List<String>> sharedLogsWith(String wanted, Duration timeout) {
+        return searchLogs(contact -> operations().groups(contact, timeout), logs -> logs.contains(wanted));
+    }
+
+    /** Like {@link #sharedLogs}, but leaves out those that wait for their bootstrap, unless all do. */
+    public CompletionStage<List<String>> bootstrappedLogs(Duration timeout) {
+        return searchLogs(contact -> operations().types().bootstrappedLogsAt(contact, timeout), logs -> !logs.isEmpty())
+                .thenCompose(logs -> logs.isEmpty() ? sharedLogs(timeout) : CompletableFuture.completedFuture(logs));
+    }
+
+    private CompletionStage<List<String>> searchLogs(
+            Function<String, CompletionStage<List<GroupId>>> groupsAt, Predicate<Set<String>> isSufficient) {
+        return SharedLogSearch.run(operations().contacts(), groupsAt, isSufficient, this::schedule);
     }
 
     /** Returns the Raft group that is known to have the data of {@code group}: its shared log, or else itself. */

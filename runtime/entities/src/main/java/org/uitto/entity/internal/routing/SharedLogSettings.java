@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.routing;
 
+import java.util.stream.Stream;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -52,6 +53,14 @@ public final class SharedLogSettings {
             }
         }
         return log;
+    }
+
+    /** Returns whether a setting names the log with this group. */
+    public static boolean isConfigured(Config config, String group) {
+        return Stream.concat(
+                        Stream.of(config.getValue(DEFAULT)),
+                        config.getConfig(BY_TYPE).entrySet().stream().map(Map.Entry::getValue))
+                .anyMatch(value -> group.equals(SharedLog.PREFIX + value.unwrapped()));
     }
 
     /** Returns a warning for each entry of {@code shared-log-by-type} that names none of {@code types}. */

@@ -36,7 +36,7 @@ record DiskBackedSnapshot(SnapshotInfo info, ActorRef storage) implements Snapsh
     private ByteString chunkAt(long offset) throws IOException {
         CompletionStage<Object> reply = Patterns.askWithReplyTo(
                 storage,
-                replyTo -> new ReadPiece(info, offset, Integer.MAX_VALUE, Adapter.toTyped(replyTo)),
+                replyTo -> new ReadPiece(info, offset, Integer.MAX_VALUE, false, Adapter.toTyped(replyTo)),
                 READ_TIMEOUT);
         ByteString bytes;
         try {

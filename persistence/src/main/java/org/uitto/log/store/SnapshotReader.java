@@ -82,7 +82,9 @@ record SnapshotReader(
 
     /** Sends a chunk to a reader outside the group. */
     void read(ReadPiece request) {
-        files.renewLease(request.info(), false);
+        if (request.keepsFiles()) {
+            files.renewLease(request.info(), false);
+        }
         read(
                 request.info(),
                 request.offset(),

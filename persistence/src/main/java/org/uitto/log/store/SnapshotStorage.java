@@ -138,8 +138,10 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
      *
      * @param offset the offset of the first byte
      * @param maxBytes the maximum size of the chunk
+     * @param keepsFiles whether the reader needs the snapshot's files too, which delays a purge
      */
-    public record ReadPiece(SnapshotInfo info, long offset, int maxBytes, ActorRef<Piece> replyTo) implements Request {}
+    public record ReadPiece(SnapshotInfo info, long offset, int maxBytes, boolean keepsFiles, ActorRef<Piece> replyTo)
+            implements Request {}
 
     /** The reply to {@link ReadPiece}: up to the requested number of bytes; none if the snapshot no longer exists. */
     public record Piece(ByteString bytes) implements NoSerializationVerificationNeeded {}

@@ -1,8 +1,7 @@
 package org.uitto.metrics;
 
-import org.uitto.replicated.internal.shared.SharedLog;
-import java.util.Comparator;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.machine.BusyTimes;
+import org.uitto.replicated.internal.shared.SharedLog;
 
 /**
  * The per-group meters of a node, or of a client for the groups that it has sent commands to. If there are more groups

@@ -77,7 +77,9 @@ final class LogRoutes {
 
     /** Like {@link #resolve}, but asks whether the type has moved even if its route is known. */
     CompletableFuture<Route> confirm(EntityTypeRouter router, EntityTypeKey<?> type) {
-        return router.confirm(timeout).thenCompose(layout -> resolve(router, type)).toCompletableFuture();
+        return router.confirm(timeout)
+                .thenCompose(layout -> resolve(router, type))
+                .toCompletableFuture();
     }
 
     /** A count takes the path of the commands. A second one cannot pass a gate that is still releasing them. */

@@ -1,6 +1,5 @@
 package org.uitto.entity.transactions;
 
-import org.uitto.entity.internal.routing.SharedLogSettings;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -30,6 +29,7 @@ import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
+import org.uitto.entity.internal.routing.SharedLogSettings;
 import org.uitto.entity.transactions.LogRoutes.Route;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
@@ -145,8 +145,8 @@ final class TransactionSender {
         Map<EntityTypeRouter, CompletableFuture<Route>> own = new LinkedHashMap<>();
         request.steps.forEach(
                 step -> own.computeIfAbsent(step.router(), router -> routes.resolve(router, step.type())));
-        CompletableFuture<Void> ready = CompletableFuture.allOf(
-                delay, allOf(own).thenCompose(found -> confirmIfRefused(request, own)));
+        CompletableFuture<Void> ready =
+                CompletableFuture.allOf(delay, allOf(own).thenCompose(found -> confirmIfRefused(request, own)));
         Waiting added = new Waiting(request, own, ready, result);
         synchronized (this) {
             int place = waiting.size();
@@ -175,7 +175,8 @@ final class TransactionSender {
         return allOf(own);
     }
 
-    private static List<Route> joined(List<TransactionStep> steps, Map<EntityTypeRouter, CompletableFuture<Route>> own) {
+    private static List<Route> joined(
+            List<TransactionStep> steps, Map<EntityTypeRouter, CompletableFuture<Route>> own) {
         return steps.stream()
                 .map(step -> Objects.requireNonNull(own.get(step.router())).join())
                 .toList();
@@ -450,7 +451,8 @@ final class TransactionSender {
         if (validNames.contains(log)) {
             return completedFuture(List.of(log));
         }
-        boolean isConfigured = SharedLogSettings.isConfigured(node.system().settings().config(), log);
+        boolean isConfigured =
+                SharedLogSettings.isConfigured(node.system().settings().config(), log);
         return (isConfigured ? completedFuture(List.of(log)) : node.sharedLogsWith(log, timeout)).thenApply(all -> {
             if (!all.contains(log)) {
                 throw new ReplicationException.NotLeader("The transaction was not sent, because no node runs the log "

@@ -1,6 +1,5 @@
 package org.uitto.entity.transactions;
 
-import org.uitto.entity.EntityMoves;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.uitto.entity.transactions.TransactionCluster.TIMEOUT;
 import static org.uitto.entity.transactions.TransactionCluster.joined;
@@ -15,6 +14,7 @@ import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
+import org.uitto.entity.EntityMoves;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;

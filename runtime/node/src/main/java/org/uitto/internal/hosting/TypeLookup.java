@@ -1,21 +1,18 @@
 package org.uitto.internal.hosting;
 
-import org.uitto.replicated.ReplicaStatus;
-import org.uitto.internal.admin.Deadline;
-import org.uitto.role.GroupStatus;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
-import java.util.Set;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -25,9 +22,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.AdminClient;
+import org.uitto.internal.admin.Deadline;
 import org.uitto.internal.admin.TypePlaces;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.ReplicaStatus;
+import org.uitto.role.GroupStatus;
 
 /** Asks the nodes which entity types are in shared logs, and why new ones are not yet. It answers the same for this node. Thread-safe. */
 public final class TypeLookup {
@@ -134,7 +134,8 @@ public final class TypeLookup {
         return admin.groups(contact, timeout)
                 .thenCompose(groups -> StageResults.all(groups.stream()
                         .filter(PlacementCensus::isLog)
-                        .map(log -> mayHaveData(log, contact, deadline).thenApply(may -> may ? List.of(log) : List.<GroupId>of()))
+                        .map(log -> mayHaveData(log, contact, deadline)
+                                .thenApply(may -> may ? List.of(log) : List.<GroupId>of()))
                         .toList()))
                 .thenApply(logs -> logs.stream().flatMap(List::stream).toList());
     }

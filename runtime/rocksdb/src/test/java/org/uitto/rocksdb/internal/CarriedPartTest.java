@@ -16,6 +16,7 @@ import static org.uitto.rocksdb.internal.NotebookCluster.read;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -165,6 +166,28 @@ class CarriedPartTest {
             assertTrue(join(EntityErasure.of(cluster.system("a")).awaitCompletion(card, "anna", TIMEOUT))
                     .isComplete());
             assertEquals(List.of(), NotebookCluster.filesWith(folder, "secret-of-the-card"));
+        }
+    }
+
+    @Test
+    void aPurgeDoesNotWaitForItsOwnReadsOfACarriedPart() {
+        try (NotebookCluster cluster =
+                new NotebookCluster(folder, LINE + SMALL_LOG + "uitto.entities.store-by-type.Card = disk", "a")) {
+            newer(cluster).create("anna", new Newer("Anna", 500));
+            IntStream.range(0, 10).forEach(i -> add(cluster.system("a"), PLAIN, "e" + i, FILLER));
+            cluster.snapshot("a");
+            older(cluster);
+            EntityErasure erasure = EntityErasure.of(cluster.system("a"));
+
+            join(erasure.erase(NotebookCluster.key(PLAIN), "e0", TIMEOUT));
+
+            List<String> reasons = new ArrayList<>();
+            waitAtMost(TIMEOUT).until(() -> {
+                var status = join(erasure.status(NotebookCluster.key(PLAIN), "e0", TIMEOUT));
+                status.outstanding().forEach(node -> reasons.add(node.reason()));
+                return status.isComplete();
+            });
+            assertFalse(reasons.toString().contains("is reading the files"), reasons::toString);
         }
     }
 

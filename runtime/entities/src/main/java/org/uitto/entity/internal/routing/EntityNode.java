@@ -1,15 +1,14 @@
 package org.uitto.entity.internal.routing;
 
-import org.uitto.log.GroupId;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import java.util.Set;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,6 +27,7 @@ import org.uitto.entity.Split;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.types.HostedType;
 import org.uitto.internal.types.SharedLogSearch;
+import org.uitto.log.GroupId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetLocalToken;

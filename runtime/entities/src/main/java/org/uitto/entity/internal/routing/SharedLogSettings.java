@@ -1,6 +1,5 @@
 package org.uitto.entity.internal.routing;
 
-import java.util.stream.Stream;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.internal.shared.SharedLog;

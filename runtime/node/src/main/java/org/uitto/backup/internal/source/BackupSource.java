@@ -207,7 +207,7 @@ public final class BackupSource extends AbstractBehavior<Question> {
                 .ifPresent(snapshots -> Patterns.askWithReplyTo(
                                 snapshots,
                                 replyTo -> new SnapshotStorage.ReadPiece(
-                                        requested, request.offset(), chunkBytes, Adapter.toTyped(replyTo)),
+                                        requested, request.offset(), chunkBytes, true, Adapter.toTyped(replyTo)),
                                 REQUEST_TIMEOUT)
                         .thenAcceptAsync(found -> tell(request, (SnapshotStorage.Piece) found), executor));
         return this;

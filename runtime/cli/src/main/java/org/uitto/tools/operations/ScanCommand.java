@@ -1,5 +1,6 @@
 package org.uitto.tools.operations;
 
+import java.util.StringJoiner;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
@@ -78,9 +79,8 @@ abstract class ScanCommand extends ClusterCommand {
                 if (sharesTerminal) {
                     bar.clear();
                 }
-                StringBuilder text = new StringBuilder();
-                page.lines()
-                        .forEach(line -> text.append(LineEscaper.ofData(line)).append('\n'));
+                StringJoiner text = new StringJoiner("\n", "", "\n").setEmptyValue("");
+                page.lines().forEach(line -> text.add(LineEscaper.ofData(line)));
                 out().print(text);
                 LinePrinter.checkOpen(out()); // Flushes.
                 lineCount += page.lines().size();

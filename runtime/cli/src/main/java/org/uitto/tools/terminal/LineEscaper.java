@@ -28,11 +28,7 @@ public final class LineEscaper {
     }
 
     private static String escaped(String text, IntPredicate isEscaped) {
-        int plainCount = 0;
-        while (plainCount < text.length() && text.charAt(plainCount) >= ' ' && text.charAt(plainCount) <= '~') {
-            plainCount++;
-        }
-        if (plainCount == text.length() || text.codePoints().noneMatch(isEscaped)) {
+        if (isPrintableAscii(text) || text.codePoints().noneMatch(isEscaped)) {
             return text;
         }
         StringBuilder line = new StringBuilder(text.length() + 16);
@@ -51,6 +47,17 @@ public final class LineEscaper {
             }
         });
         return line.toString();
+    }
+
+    @SuppressWarnings(
+            "LoopOverCharArray") // An export checks all its text, and commands run without the optimizing compiler.
+    private static boolean isPrintableAscii(String text) {
+        for (char each : text.toCharArray()) {
+            if (each < ' ' || each > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Matches C0 and C1 controls, line separators, and bidirectional formatting characters. */

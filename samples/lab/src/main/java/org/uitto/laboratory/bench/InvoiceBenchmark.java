@@ -105,6 +105,11 @@ public final class InvoiceBenchmark implements Callable<Integer> {
     @Option(names = "--operator-jar", description = "The class path of the operator's commands, with DuckDB.")
     private String operatorJar = "runtime/sql/target/uitto-sql.jar";
 
+    @Option(
+            names = "--nice",
+            description = "Gives the operator's commands the lowest priority, because they belong on another machine.")
+    private boolean isNice;
+
     @Option(names = "--node", hidden = true)
     private @Nullable File nodeConfig;
 
@@ -247,11 +252,19 @@ public final class InvoiceBenchmark implements Callable<Integer> {
                                     "sql",
                                     QUERY,
                                     "--csv"));
-            time("uitto export", () -> count == operate(Stream::count, "export", "Invoice"));
+            time("uitto export", this::export);
         }
         isDone = true;
         writer.join();
+        System.out.println("Without writes:");
+        for (int round = 0; round < rounds; round++) {
+            time("uitto export", this::export);
+        }
         System.out.println("Failed writes: " + failureCount.get());
+    }
+
+    private boolean export() throws IOException, InterruptedException {
+        return count == operate(Stream::count, "export", "Invoice");
     }
 
     /** A latency counts from the time at which its write was due. */
@@ -293,12 +306,12 @@ public final class InvoiceBenchmark implements Callable<Integer> {
                         Stream.of(command),
                         Stream.of("--config", folder.resolve("client.conf").toString()))
                 .toArray(String[]::new);
-        Process process = java(
-                        List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
-                        operatorJar,
-                        OperatorCommand.class,
-                        arguments)
-                .start();
+        ProcessBuilder builder = java(
+                List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), operatorJar, OperatorCommand.class, arguments);
+        if (isNice) {
+            builder.command().addAll(0, List.of("nice", "-n", "19"));
+        }
+        Process process = builder.start();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             long result = summary.applyAsLong(output.lines());
             if (process.waitFor() != 0) {

@@ -199,6 +199,9 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      */
     record Fenced(long number, long attempt, long mark) implements CommandResult {}
 
+    /** The call waits for the disk store, so the proxy may send further batches. Its result follows. Needs protocol version 8. */
+    record Delayed(long number, long attempt) implements CommandResult {}
+
     /** The command was not handled, or its outcome is unknown. */
     record Failed(long number, long attempt, Failure failure, String message, ErrorCode code) implements CommandResult {
         /** Creates a failure without a particular cause. */

@@ -183,7 +183,16 @@ final class CommandQueue {
                 && !throttle.isWaiting()
                 && (sent.size() < settings.maxBatchesInFlight()
                         || isRetryAwaited()
-                        || (hasBacklog && sent.size() < MAX_BATCHES_WITH_BACKLOG));
+                        || (sent.size() < MAX_BATCHES_WITH_BACKLOG
+                                && (hasBacklog || undelayedCount() < settings.maxBatchesInFlight())));
+    }
+
+    private int undelayedCount() {
+        int count = 0;
+        for (int i = 0; i < sent.size(); i++) {
+            count += sent.get(i).isDelayed ? 0 : 1;
+        }
+        return count;
     }
 
     /** Returns whether the next command is a retry that all batches in flight are queued behind on the leader. */
@@ -309,6 +318,10 @@ final class CommandQueue {
      * Returns false if the command already has a result or was retried since.
      */
     boolean accept(CommandResult result, BiConsumer<PendingCommand, CommandResult> onResult) {
+        if (result instanceof ProxyInput.Delayed) {
+            sent.forEach(batch -> batch.isDelayed |= batch.attempt() == result.attempt());
+            return false;
+        }
         PendingCommand command = takeFor(result).orElse(null);
         if (command == null) {
             return false;

@@ -21,6 +21,9 @@ final class SentBatch {
         void onComplete(boolean isCommitted);
     }
 
+    /** Whether one of its calls has had to wait for the disk store. */
+    boolean isDelayed;
+
     private final long attempt;
     private final long term;
     private final long sentAtNanos;

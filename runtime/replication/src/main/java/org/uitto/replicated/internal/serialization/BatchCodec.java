@@ -16,6 +16,7 @@ import org.uitto.replicated.internal.compatibility.RejectionText;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
+import org.uitto.replicated.internal.protocol.ProxyInput.Delayed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -40,6 +41,7 @@ final class BatchCodec {
     private static final byte FAILED = 3;
     private static final byte FAILED_WITH_FIELDS = 4;
     private static final byte FENCED = 5;
+    private static final byte DELAYED = 6;
 
     /** The tag of a command batch's mark. */
     private static final int MARK = 1;
@@ -152,6 +154,8 @@ final class BatchCodec {
             } else if (result instanceof Fenced fenced) {
                 output.writeByte(FENCED);
                 output.writeVarLong(fenced.mark(), true);
+            } else if (result instanceof Delayed) {
+                output.writeByte(DELAYED);
             } else {
                 throw new KryoException(
                         "A reply that was left unserialized for a local client cannot be sent to another node");
@@ -171,6 +175,7 @@ final class BatchCodec {
                         // A leader of an earlier release sends a stored rejection like any stored reply.
                         case REPLIED -> StoredReply.decode(new Replied(number, attempt, readBytes(input, limits)));
                         case DONE -> new Done(number, attempt);
+                        case DELAYED -> new Delayed(number, attempt);
                         case FENCED -> new Fenced(number, attempt, input.readVarLong(true));
                         case FAILED, FAILED_WITH_FIELDS ->
                             readFailed(input, number, attempt, kind == FAILED_WITH_FIELDS);

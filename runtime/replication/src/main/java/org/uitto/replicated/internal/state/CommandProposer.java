@@ -32,6 +32,7 @@ import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
+import org.uitto.replicated.internal.protocol.ProxyInput.Delayed;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
@@ -223,7 +224,13 @@ final class CommandProposer<Command, Event, State> {
                 mailboxes.enqueue(queued, false);
             }
         } else {
-            queued.loadCount++;
+            if (queued.loadCount++ == 0) {
+                CommandOrigin origin = queued.origin;
+                setup.replies()
+                        .add(
+                                origin.proxy(),
+                                new Delayed(origin.number(), origin.header().attempt()));
+            }
             mailboxes.enqueue(queued, true);
             mailboxes.hold(queued.entityId);
             ((CallHandler.Unloaded) result)

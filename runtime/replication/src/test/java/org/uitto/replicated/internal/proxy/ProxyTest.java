@@ -118,6 +118,23 @@ class ProxyTest {
     }
 
     @Test
+    void aBatchThatWaitsForTheDiskLeavesRoomForAnother() {
+        harness.announceLeader(1, "x");
+        harness.tell("cold");
+        CommandBatch cold = harness.batchAt("x");
+        harness.tell("second");
+        harness.batchAt("x");
+        harness.tell("third");
+        harness.assertNothingSentTo("x");
+
+        harness.answer(new ProxyInput.Delayed(first(cold), cold.header().attempt()));
+
+        assertEquals(List.of("third"), words(harness.batchAt("x")));
+        harness.tell("fourth");
+        harness.assertNothingSentTo("x");
+    }
+
+    @Test
     void batchesCommandsWhileMessagesAreInFlight() {
         harness.announceLeader(1, "x");
         List<String> expected = new ArrayList<>();

@@ -442,9 +442,9 @@ class ReplicatedSerializationTest {
                 153,
                 REF + "09" + "05" + "07" + "ac02" + "01" + "01" + "01" + "0103" + "01" + "010104");
         check.golden(
-                new ProxyInput.CommandResults(List.of(new ProxyInput.Fenced(3, 7, 4)), 9),
+                new ProxyInput.CommandResults(List.of(new ProxyInput.Fenced(3, 7, 4), new ProxyInput.Delayed(4, 7)), 9),
                 156,
-                "09" + "01" + "0307" + "05" + "04");
+                "09" + "02" + "0307" + "05" + "04" + "0407" + "06");
         check.golden(
                 new LeaderInfo(0, Optional.empty(), List.of(), false, Optional.empty(), 8),
                 144,

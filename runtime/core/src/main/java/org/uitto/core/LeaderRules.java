@@ -130,8 +130,8 @@ public final class LeaderRules extends Rules<Leader> {
 
     @Override
     public Transition onHeartbeatReply(HeartbeatReply reply) {
-        if (reply.requestsReadIndex()) { // It does not show that the follower receives anything, so it renews no
-            // contact.
+        if (reply.requestsReadIndex()) {
+            // It does not show that the follower receives anything, so it renews no contact.
             long readIndex = new ReadRules(node, state, nowNanos).readIndexFor(reply.from());
             return Transition.to(state)
                     .sendNow(reply.from(), new Heartbeat(state.term(), node.self(), readIndex, reply.round(), true));

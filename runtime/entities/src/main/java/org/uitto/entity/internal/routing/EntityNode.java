@@ -27,7 +27,6 @@ import org.uitto.entity.Split;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.types.HostedType;
 import org.uitto.internal.types.SharedLogSearch;
-import org.uitto.log.GroupId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetLocalToken;
@@ -123,23 +122,30 @@ public class EntityNode {
 
     /** Asks the nodes for the groups of their shared logs. */
     public CompletionStage<List<String>> sharedLogs(Duration timeout) {
-        return searchLogs(contact -> operations().groups(contact, timeout), logs -> !logs.isEmpty());
+        return searchLogs(timeout, logs -> !logs.isEmpty());
     }
 
     /** Like {@link #sharedLogs}, but waits for all nodes unless one reports {@code wanted}. */
     public CompletionStage<List<String>> sharedLogsWith(String wanted, Duration timeout) {
-        return searchLogs(contact -> operations().groups(contact, timeout), logs -> logs.contains(wanted));
+        return searchLogs(timeout, logs -> logs.contains(wanted));
     }
 
     /** Like {@link #sharedLogs}, but leaves out those that wait for their bootstrap, unless all do. */
     public CompletionStage<List<String>> bootstrappedLogs(Duration timeout) {
-        return searchLogs(contact -> operations().types().bootstrappedLogsAt(contact, timeout), logs -> !logs.isEmpty())
+        return SharedLogSearch.run(
+                        operations().contacts(),
+                        contact -> operations().types().bootstrappedLogsAt(contact, timeout),
+                        logs -> !logs.isEmpty(),
+                        this::schedule)
                 .thenCompose(logs -> logs.isEmpty() ? sharedLogs(timeout) : CompletableFuture.completedFuture(logs));
     }
 
-    private CompletionStage<List<String>> searchLogs(
-            Function<String, CompletionStage<List<GroupId>>> groupsAt, Predicate<Set<String>> isSufficient) {
-        return SharedLogSearch.run(operations().contacts(), groupsAt, isSufficient, this::schedule);
+    private CompletionStage<List<String>> searchLogs(Duration timeout, Predicate<Set<String>> isSufficient) {
+        return SharedLogSearch.run(
+                operations().contacts(),
+                contact -> operations().groups(contact, timeout),
+                isSufficient,
+                this::schedule);
     }
 
     /** Returns the Raft group that is known to have the data of {@code group}: its shared log, or else itself. */

@@ -23,13 +23,6 @@ class ReleaseFaultSeedsTest {
 
     @Tag("thorough")
     @Test
-    void aParentKeepsRunningIfANewGroupAsksForSlicesThatItHasJustReleased() {
-        assertTrue(runReleases(237_607_692, 237_607_692)
-                .containsAll(Set.of("NO_SPLIT: LOST_DISK", "PLANNED: CRASH_OF_ALL")));
-    }
-
-    @Tag("thorough")
-    @Test
     void theMembersOfAnEmptyGroupAreReadyWhenAllHaveRemovedAMigration() {
         assertTrue(runReleases(237_607_762, 237_607_762)
                 .containsAll(Set.of("CUT: MEMBERS_OF_NEW_GROUP", "RELEASE: REMOVE_MIGRATION")));

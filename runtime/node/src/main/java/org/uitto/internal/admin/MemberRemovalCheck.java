@@ -56,7 +56,7 @@ final class MemberRemovalCheck {
     }
 
     private void onStatus(GroupStatus other) {
-        if (other.leader().isPresent() && other.configuration().isMember(other.node())) {
+        if (ReadinessCheck.hasLeader(other) && other.configuration().isMember(other.node())) {
             boolean isExcluded = !other.configuration().isMember(own.node());
             if (isExcluded && !isRemoved.isDone() && other.configurationIndex() >= own.configurationIndex()) {
                 known.confirm(own);

@@ -118,7 +118,8 @@ public record ReadinessCheck(
                 && replica.trouble().isEmpty();
     }
 
-    private static boolean hasLeader(GroupStatus replica) {
+    /** A rejoining node remembers its last leader forever, even if it was removed before it received any entry. */
+    static boolean hasLeader(GroupStatus replica) {
         return replica.role() == Role.LEADER
                 || (replica.role() == Role.FOLLOWER && replica.leader().isPresent());
     }

@@ -1,6 +1,5 @@
 package org.uitto.entity;
 
-import org.uitto.log.MembershipChange;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.NotebookCluster.CLIENT;
@@ -9,6 +8,7 @@ import static org.uitto.entity.NotebookCluster.TIMEOUT;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 
@@ -36,7 +36,11 @@ class RemovedNodeReadinessTest {
 
         assertEquals(
                 List.of(GROUP + ": the node is not a member."),
-                cluster.join(cluster.processOf(node).orElseThrow().raft().operations().readiness(TIMEOUT))
+                cluster.join(cluster.processOf(node)
+                                .orElseThrow()
+                                .raft()
+                                .operations()
+                                .readiness(TIMEOUT))
                         .reasons());
     }
 }

@@ -1,19 +1,18 @@
 package org.uitto.entity.internal.storage;
 
-import org.uitto.kryo.internal.release.VersionDifferences;
-import org.uitto.replicated.internal.machine.StateStore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.Stores;
 import org.uitto.testkit.SimulationConfig;
@@ -27,7 +26,8 @@ class StoreOpenerTest {
     private static final SliceRange MOVED = new SliceRange(1, 1, 512, EntityTypeKey.SLICES);
 
     private final World world = World.ofSeed(1);
-    private final ActorSystem<?> system = world.boot(SimulationConfig.defaults()).system();
+    private final ActorSystem<?> system =
+            world.boot(SimulationConfig.defaults()).system();
     private final List<StoreException.Kind> failures = new ArrayList<>();
     private final DiskStore parent = newStore();
 

@@ -304,6 +304,8 @@ final class HistoryChecker {
             return kind == Kind.SEND;
         } else if (failure instanceof ReplicationException.DuplicateKey) {
             return kind == Kind.ADD && program.has(Feature.UNIQUE);
+        } else if (ErrorCode.of(failure) == ErrorCode.KEY_OUTCOME_UNKNOWN && isFailureFree && kind != Kind.DEFER) {
+            return program.has(Feature.STASH) && (request.attemptCount > 1 || request.sharesKey);
         } else if (failure instanceof ReplicationException.Rejected) {
             return switch (ErrorCode.of(failure)) {
                 case HANDLER_FAILED -> kind == Kind.FAIL || breaksView(request);

@@ -104,6 +104,11 @@ public final class Snapshotter implements SnapshotControl {
     private @Nullable SnapshotDraft inProgress;
     private long inProgressIndex;
     private int inProgressGeneration;
+    private boolean isForcedInProgress;
+
+    /** The index of the last forced snapshot that was not stored, for example because a peer was reading the slot for it. */
+    private long refusedIndex;
+
     private int generation;
     private long latestIndex;
     private Optional<ActorRef<SnapshotOutcome>> requester = Optional.empty();
@@ -277,12 +282,16 @@ public final class Snapshotter implements SnapshotControl {
         return applied.releaseIndex() > latestIndex && !isRetryScheduled;
     }
 
-    /** Schedules the snapshot after a release, if the last one has failed or had started before it. */
-    private void retryIfAfterRelease() {
-        if (isAfterRelease() && !isStopped) {
+    /**
+     * Schedules a snapshot that is needed whatever the size of the log: a forced one that the log store has refused, or the one after a
+     * release, if the last one has failed or had started before it.
+     */
+    private void retryIfNeeded() {
+        if ((refusedIndex > latestIndex || applied.releaseIndex() > latestIndex) && !isRetryScheduled && !isStopped) {
             isRetryScheduled = true;
             context.scheduleOnce(RETRY_DELAY, context.getSelf(), new ReplicaInput.RunTask(() -> {
                 isRetryScheduled = false;
+                isForced |= refusedIndex > latestIndex;
                 applied(0);
             }));
         }
@@ -380,6 +389,7 @@ public final class Snapshotter implements SnapshotControl {
                         ? Math.min(FULL_HEAP_BYTES, settings.snapshotBufferBytes())
                         : settings.snapshotBufferBytes());
         inProgress = draft;
+        isForcedInProgress = isForced;
         isForced = false;
         inProgressIndex = applied.index();
         inProgressGeneration = generation;
@@ -520,6 +530,11 @@ public final class Snapshotter implements SnapshotControl {
         }
         Optional<String> reason =
                 draft.failure().map(this::logSerializationFailure).or(() -> error);
+        if (draft.failure().isPresent()) {
+            refusedIndex = 0; // A retry would fail in the same way.
+        } else if (error.isPresent() && isForcedInProgress) {
+            refusedIndex = inProgressIndex;
+        }
         draft.abandon();
         folders.release();
         inProgress = null;
@@ -536,7 +551,7 @@ public final class Snapshotter implements SnapshotControl {
         SnapshotOutcome.Result result = reason.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;
         requester.ifPresent(replyTo -> replyTo.tell(outcome(result, reason)));
         requester = Optional.empty();
-        retryIfAfterRelease();
+        retryIfNeeded();
     }
 
     /** Logs a serialization failure, and returns the error text for the requester. */

@@ -23,6 +23,13 @@ class ReleaseFaultSeedsTest {
 
     @Tag("thorough")
     @Test
+    void theSnapshotOfAMigrationIsRepeatedIfAPeerWasReadingItsSlot() {
+        assertTrue(runReleases(1_000_172, 1_000_172)
+                .containsAll(Set.of("NO_SPLIT: MEMBERS_OF_PARENT", "RELEASE: REMOVE_MIGRATION")));
+    }
+
+    @Tag("thorough")
+    @Test
     void theMembersOfAnEmptyGroupAreReadyWhenAllHaveRemovedAMigration() {
         assertTrue(runReleases(237_607_762, 237_607_762)
                 .containsAll(Set.of("CUT: MEMBERS_OF_NEW_GROUP", "RELEASE: REMOVE_MIGRATION")));

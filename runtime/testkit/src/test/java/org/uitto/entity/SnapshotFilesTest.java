@@ -26,11 +26,15 @@ import org.uitto.Operations;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.BackupReport;
 import org.uitto.backup.UnusableBackupException;
+import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
+import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
+import org.uitto.testkit.DiskConditions;
+import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Follows the files of the simulated disk store through transfers, repairs, backups and a recovery. */
 @Tag("thorough")
@@ -74,6 +78,28 @@ class SnapshotFilesTest {
                         .mapToLong(bytes -> bytes.length)
                         .sum()
                 > IDS.size() * (long) LINE.length());
+    }
+
+    @Test
+    void aSnapshotThatIsReportedAsTakenSurvivesACrash() {
+        NodeId node = cluster.follower();
+        cluster.world().disks().of(node).conditions(DiskConditions.calm().slowedBy(100));
+        for (int round = 0; round < 5; round++) {
+            cluster.write(List.of("another"), "line");
+            cluster.settle();
+            SnapshotOutcome outcome = cluster.join(cluster.startOperator(cluster.nodes())
+                    .raft()
+                    .operations()
+                    .takeSnapshot(Notebook.KEY.group(), SimulatedCluster.addressOf(node), NotebookCluster.TIMEOUT));
+
+            cluster.restart(node);
+            cluster.settle();
+
+            assertEquals(SnapshotOutcome.Result.TAKEN, outcome.result());
+            assertEquals(
+                    Optional.of(outcome.index()),
+                    cluster.statusOf(node).group().log().snapshot().map(LogPosition::index));
+        }
     }
 
     private void assertOneFolderOnEachNode() {

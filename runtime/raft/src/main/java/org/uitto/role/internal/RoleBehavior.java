@@ -277,7 +277,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         if (changed.notice() instanceof Saved saved) {
             Behavior<RaftInput> next =
                     decide(rules -> rules.onSnapshotSaved(saved.snapshot(), snapshots.maxBaseIndex()));
-            snapshots.complete(saved);
+            snapshots.complete(saved, node.whenDurable());
             return next;
         } else if (changed.notice() instanceof Fetched fetched) {
             long commitIndex = state.commitIndex();

@@ -3,6 +3,8 @@ package org.uitto.role.internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -197,6 +199,13 @@ final class RoleContext {
         transition.consequences().forEach(consequence -> consequence.accept(eventHandler));
         electionTimeout.apply(transition.timer());
         return transition.next();
+    }
+
+    /** Completes when all writes so far are durable. */
+    CompletionStage<?> whenDurable() {
+        CompletableFuture<Boolean> isDurable = new CompletableFuture<>();
+        outbox.post(writes.last(), List.of(), () -> isDurable.complete(true));
+        return isDurable;
     }
 
     ReadIndexRequests readIndexRequests() {

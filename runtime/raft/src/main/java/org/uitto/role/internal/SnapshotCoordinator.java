@@ -3,6 +3,7 @@ package org.uitto.role.internal;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.slf4j.Logger;
@@ -68,9 +69,10 @@ final class SnapshotCoordinator {
     }
 
     /** Completes the saving of this node's own snapshot, after the rules have adopted or ignored it. */
-    void complete(Saved saved) {
+    void complete(Saved saved, CompletionStage<?> whenDurable) {
         boolean discarded = discardUnlessUsed(saved.snapshot());
-        setup.stateMachine().tell(new SnapshotEnded(discarded ? Optional.of(SUPERSEDED) : Optional.empty()));
+        setup.stateMachine()
+                .tell(new SnapshotEnded(discarded ? Optional.of(SUPERSEDED) : Optional.empty(), whenDurable));
     }
 
     /** Reports that this node's own snapshot was not stored. */

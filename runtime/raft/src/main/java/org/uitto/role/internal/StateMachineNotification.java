@@ -2,6 +2,8 @@ package org.uitto.role.internal;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
@@ -109,8 +111,14 @@ public sealed interface StateMachineNotification extends NoSerializationVerifica
      * The snapshot of {@link RaftInput.SnapshotTaken} has been stored or discarded, so the next may be taken.
      *
      * @param trouble why it was not stored; empty on success
+     * @param whenDurable completes when the journal refers to the stored snapshot, so that a restart uses it
      */
-    record SnapshotEnded(Optional<String> trouble) implements StateMachineNotification {
+    record SnapshotEnded(Optional<String> trouble, CompletionStage<?> whenDurable) implements StateMachineNotification {
+        /** Creates a notice that waits for no write. */
+        public SnapshotEnded(Optional<String> trouble) {
+            this(trouble, CompletableFuture.completedFuture(null));
+        }
+
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.onSnapshotEnded(this);

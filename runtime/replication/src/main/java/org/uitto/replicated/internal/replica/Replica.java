@@ -359,7 +359,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
 
     @Override
     public Behavior<ReplicaInput> onSnapshotEnded(SnapshotEnded ended) {
-        replica.snapshots.onEnded(ended.trouble());
+        replica.snapshots.onEnded(ended);
         replica.memory.onDataChanged();
         return this;
     }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -38,6 +39,7 @@ import org.uitto.replicated.internal.release.RemovedFields;
 import org.uitto.replicated.internal.release.SnapshotControl;
 import org.uitto.replicated.internal.release.StateOrigin;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
+import org.uitto.role.internal.StateMachineNotification.SnapshotEnded;
 import org.uitto.role.internal.StateMachineNotification.SnapshotRestored;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
@@ -111,6 +113,10 @@ public final class Snapshotter implements SnapshotControl {
 
     private int generation;
     private long latestIndex;
+
+    /** Completes when a restart would use the latest snapshot. */
+    private CompletionStage<?> whenDurable = CompletableFuture.completedFuture(null);
+
     private Optional<ActorRef<SnapshotOutcome>> requester = Optional.empty();
 
     /**
@@ -340,7 +346,7 @@ public final class Snapshotter implements SnapshotControl {
         } else if (applied.needsLogForFailedEntities()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(FAILED_ENTITIES)));
         } else if (applied.index() == latestIndex || !applied.hasState()) {
-            replyTo.tell(outcome(SnapshotOutcome.Result.NOTHING_NEW, Optional.empty()));
+            confirm(replyTo, SnapshotOutcome.Result.NOTHING_NEW);
         } else {
             requester = Optional.of(replyTo);
             if (!isAwaitingPurge && isStorePurged()) {
@@ -372,6 +378,11 @@ public final class Snapshotter implements SnapshotControl {
         if (applied.index() > latestIndex()) {
             applied(0);
         }
+    }
+
+    private void confirm(ActorRef<SnapshotOutcome> replyTo, SnapshotOutcome.Result result) {
+        SnapshotOutcome outcome = outcome(result, Optional.empty());
+        var unused = whenDurable.thenRun(() -> replyTo.tell(outcome));
     }
 
     private void failRequest(String reason) {
@@ -523,7 +534,14 @@ public final class Snapshotter implements SnapshotControl {
     }
 
     /** Called when the snapshot is stored or has failed. */
-    public void onEnded(Optional<String> error) {
+    public void onEnded(SnapshotEnded ended) {
+        if (ended.trouble().isEmpty()) {
+            whenDurable = ended.whenDurable();
+        }
+        onEnded(ended.trouble());
+    }
+
+    private void onEnded(Optional<String> error) {
         SnapshotDraft draft = inProgress;
         if (draft == null) {
             return;
@@ -548,8 +566,8 @@ public final class Snapshotter implements SnapshotControl {
             }
             probe.record(Optional.empty());
         }
-        SnapshotOutcome.Result result = reason.isEmpty() ? SnapshotOutcome.Result.TAKEN : SnapshotOutcome.Result.FAILED;
-        requester.ifPresent(replyTo -> replyTo.tell(outcome(result, reason)));
+        reason.ifPresent(this::failRequest);
+        requester.ifPresent(replyTo -> confirm(replyTo, SnapshotOutcome.Result.TAKEN));
         requester = Optional.empty();
         retryIfNeeded();
     }

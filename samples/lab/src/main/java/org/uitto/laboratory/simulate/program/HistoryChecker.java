@@ -315,6 +315,11 @@ final class HistoryChecker {
                 case INCOMPLETE_STATE -> request.mayMeetOlderRelease;
                 case OUTDATED_VERSION -> program.mayWriteOlderVersion();
                 case NOT_SERIALIZABLE -> request.mayMeetRemovedField;
+                // The failure of a read has no code.
+                case OTHER ->
+                    kind == Kind.GET
+                            && request.mayMeetRemovedField
+                            && String.valueOf(failure.getMessage()).contains("A release has removed");
                 default -> false;
             };
         }

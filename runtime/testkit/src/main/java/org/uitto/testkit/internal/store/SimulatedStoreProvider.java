@@ -36,6 +36,7 @@ public final class SimulatedStoreProvider implements StoreProvider {
 
     private long failsUntilNanos = Long.MIN_VALUE;
     private double failureChance;
+    private long extraReadNanos;
 
     /** Creates the stores of the process that {@code node} runs now. */
     public SimulatedStoreProvider(World world, SimulatedNode node) {
@@ -58,6 +59,11 @@ public final class SimulatedStoreProvider implements StoreProvider {
         world.trace().add("failing stores of " + node.id());
         failsUntilNanos = world.nowNanos() + period.toNanos();
         failureChance = chance;
+    }
+
+    /** Makes each read from now on take {@code extra} longer. */
+    public void slowReads(Duration extra) {
+        extraReadNanos = extra.toNanos();
     }
 
     @Override
@@ -107,21 +113,25 @@ public final class SimulatedStoreProvider implements StoreProvider {
 
     @Override
     public Executor readExecutor() {
-        return task -> schedule(READ_NANOS, task);
+        return task -> schedule(extraReadNanos + durationOf(READ_NANOS), task);
     }
 
     @Override
     public Executor writeExecutor() {
-        return task -> schedule(WRITE_NANOS, task);
+        return task -> schedule(durationOf(WRITE_NANOS), task);
     }
 
     @Override
     public Executor purgeExecutor() {
-        return task -> schedule(PURGE_NANOS, task);
+        return task -> schedule(durationOf(PURGE_NANOS), task);
     }
 
-    private void schedule(long usualNanos, Runnable task) {
-        world.after(random.nextLong(random.nextInt(OUTLIER) == 0 ? OUTLIER * usualNanos : usualNanos), () -> {
+    private long durationOf(long usualNanos) {
+        return random.nextLong(random.nextInt(OUTLIER) == 0 ? OUTLIER * usualNanos : usualNanos);
+    }
+
+    private void schedule(long delayNanos, Runnable task) {
+        world.after(delayNanos, () -> {
             if (node.incarnationNumber() == incarnation) {
                 node.execute(() -> {
                     isInTask = true;

@@ -40,6 +40,7 @@ class DelayedFirstCommandTest {
     enum Mode {
         ACCEPT,
         THROW,
+        UNHANDLED,
         STASH,
         THROW_FOR_EVERY_SECOND
     }
@@ -63,7 +64,9 @@ class DelayedFirstCommandTest {
                 if (order.item.isEmpty()) {
                     var changed =
                             Effect().persist(new Stock(stock.items, order.mode)).thenReply(order.replyTo, Stock::items);
-                    return order.mode == Mode.THROW ? changed : changed.thenUnstashAll();
+                    return order.mode == Mode.THROW || order.mode == Mode.UNHANDLED ? changed : changed.thenUnstashAll();
+                } else if (stock.mode == Mode.UNHANDLED) {
+                    return Effect().unhandled();
                 } else if (stock.mode == Mode.THROW
                         || (stock.mode == Mode.THROW_FOR_EVERY_SECOND && ++count % 2 == 0)) {
                     throw new IllegalStateException("closed");
@@ -132,8 +135,8 @@ class DelayedFirstCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"none,false", "main,true"})
-    void theRejectedRepeatOfAStashedCommandHasAnUnknownOutcome(String log, boolean hasFailover) {
+    @CsvSource({"none,false,THROW", "main,true,THROW", "none,true,UNHANDLED", "main,false,UNHANDLED"})
+    void theRejectedRepeatOfAStashedCommandHasAnUnknownOutcome(String log, boolean hasFailover, Mode refusal) {
         simulate(log, (run, leader) -> {
             change(run, Mode.STASH);
             assertFails(TimeoutException.class, run, orderOnce(run, SHORT));
@@ -141,7 +144,7 @@ class DelayedFirstCommandTest {
                 run.cluster().restart(leader);
                 run.settle();
             }
-            change(run, Mode.THROW);
+            change(run, refusal);
 
             assertFails(ReplicationException.UnknownOutcome.class, run, orderOnce(run, LONG));
             assertFails(

@@ -155,10 +155,10 @@ final class CommandProposer<Command, Event, State> {
                 return propose(queued, decision);
             } else if (session == null || !EffectRunner.hasSideEffects(origin, decision)) {
                 awaitConfirmation(
-                        session, resultOf(origin, decision).dependingOn(queued.participants), entityId, decision);
+                        session, resultOf(queued, decision).dependingOn(queued.participants), entityId, decision);
             } else if (logOutdatedResults(session, queued, decision)) {
                 // The entry keeps the next leader from repeating the side effects.
-                ReadOnlyResult result = resultOf(origin, decision);
+                ReadOnlyResult result = resultOf(queued, decision);
                 log(result, entityId, decision, result.toResult(CommandResult.ANY_ATTEMPT));
             } else {
                 return false;
@@ -282,18 +282,16 @@ final class CommandProposer<Command, Event, State> {
             queued.origin.handling().ended("rejected");
             machine.onNotice(speculative, new ReplicaNotice.Rejected(queued.command, reason, isTemporary));
         } else {
-            ReadOnlyResult result = new ReadOnlyResult(
-                    queued.origin,
-                    null,
-                    isRepeatOfStashed(queued) ? reason.besideStashedCommand() : reason,
-                    replySerializer);
+            ReadOnlyResult result = rejectionOf(queued, reason);
             awaitConfirmation(queued.session, result.dependingOn(queued.participants), queued.entityId, noChange());
         }
     }
 
-    private boolean isRepeatOfStashed(QueuedCommand<Command> queued) {
-        return entities.messageOf(queued.command) instanceof KeyedCommand keyed
+    private ReadOnlyResult rejectionOf(QueuedCommand<Command> queued, Rejection reason) {
+        boolean isRepeatOfStashed = entities.messageOf(queued.command) instanceof KeyedCommand keyed
                 && machine.hasStashedKey(speculative, queued.command, keyed.key());
+        return new ReadOnlyResult(
+                queued.origin, null, isRepeatOfStashed ? reason.besideStashedCommand() : reason, replySerializer);
     }
 
     private void addPending(HandledCommand<Event, State> handled) {
@@ -319,12 +317,13 @@ final class CommandProposer<Command, Event, State> {
     }
 
     /** Computes the result of a command without events. */
-    private ReadOnlyResult resultOf(CommandOrigin origin, Decision<Event, State> decision) {
+    private ReadOnlyResult resultOf(QueuedCommand<Command> queued, Decision<Event, State> decision) {
         try {
-            Object reply = EffectRunner.replyFor(origin, decision);
+            Object reply = EffectRunner.replyFor(queued.origin, decision);
             String unhandled = reply == null ? decision.unhandledReason() : null;
-            return new ReadOnlyResult(
-                    origin, reply, unhandled == null ? null : Rejection.of(unhandled), replySerializer);
+            return unhandled == null
+                    ? new ReadOnlyResult(queued.origin, reply, null, replySerializer)
+                    : rejectionOf(queued, Rejection.of(unhandled));
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             setup.context()
@@ -332,11 +331,8 @@ final class CommandProposer<Command, Event, State> {
                     .error(
                             "The function that computes the reply threw an exception, for a command that persisted no events",
                             e);
-            return new ReadOnlyResult(
-                    origin,
-                    null,
-                    Rejection.of("Its reply function failed: " + ApplicationExceptionPolicy.describe(e)),
-                    replySerializer);
+            return rejectionOf(
+                    queued, Rejection.of("Its reply function failed: " + ApplicationExceptionPolicy.describe(e)));
         }
     }
 

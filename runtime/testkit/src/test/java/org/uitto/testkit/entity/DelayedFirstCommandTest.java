@@ -1,5 +1,7 @@
 package org.uitto.testkit.entity;
 
+import org.uitto.log.ProtocolVersion;
+import org.uitto.log.MembershipChange;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.uitto.testkit.entity.DelayedFirstCallTest.assertFails;
 import static org.uitto.testkit.entity.DelayedFirstCallTest.on;
@@ -171,15 +173,43 @@ class DelayedFirstCommandTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "main"})
+    void anUpgradeFencesTheCommandsOfRunningProxies(String log) {
+        simulate(log, "uitto.raft.initial-protocol-version = 7", (run, leader) -> {
+            MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.EIGHTH);
+            run.await(run.cluster().client().operations().changeMembers(groupOf(log), upgrade, LONG));
+            change(run, Mode.THROW);
+            SimulatedNetwork network = run.cluster().world().network();
+            network.slow(new SimulatedNetwork.Link(EntityTypesCluster.CLIENT, leader), Duration.ofSeconds(2));
+            assertFails(TimeoutException.class, run, orderOnce(run, SHORT));
+
+            assertFails(ReplicationException.Rejected.class, run, on(run, leader, () -> orderOnce(run, LONG)));
+            run.await(on(run, leader, () -> ask(run, Mode.ACCEPT)));
+            network.healAll();
+            run.runFor(Duration.ofSeconds(15));
+
+            assertEquals("", run.await(ask(run, Mode.ACCEPT)));
+        });
+    }
+
+    private static String groupOf(String log) {
+        return log.equals("none") ? KEY.group() : "shared-" + log;
+    }
+
     private static void simulate(String log, BiConsumer<EntityRun, NodeId> script) {
+        simulate(log, "", script);
+    }
+
+    private static void simulate(String log, String settings, BiConsumer<EntityRun, NodeId> script) {
         EntityTestKit.in(system -> List.of(Entity.of(KEY, context -> new Shop())))
-                .config(ConfigFactory.parseString("uitto.entities.shared-log = " + log))
+                .config(ConfigFactory.parseString(settings + "\nuitto.entities.shared-log = " + log))
                 .replay("1", run -> {
                     change(run, Mode.ACCEPT);
                     script.accept(
                             run,
                             run.cluster()
-                                    .leaderOf(new GroupId(log.equals("none") ? KEY.group() : "shared-" + log))
+                                    .leaderOf(new GroupId(groupOf(log)))
                                     .orElseThrow());
                 });
     }

@@ -1,8 +1,8 @@
 package org.uitto.replicated.internal.replica;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
@@ -19,6 +19,10 @@ import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 
 /** The leader as this replica knows it. Tells proxies where it is, and redirects their commands. Not thread-safe. */
 final class KnownLeader {
+    /** The protocol versions that change how proxies send idempotency keys, latest first. */
+    private static final List<Integer> KEY_VERSIONS =
+            List.of(ProtocolVersion.EIGHTH, ProtocolVersion.SEVENTH, ProtocolVersion.FIFTH);
+
     private final ReplicaSetup setup;
     private final ReplyBatcher replies;
     private final LeaderNotifier watch = new LeaderNotifier();
@@ -35,13 +39,13 @@ final class KnownLeader {
     }
 
     /**
-     * Records that the group now accepts chunked messages. Notifies the proxies of that, and later of protocol versions 5 and 7.
+     * Records that the group now accepts chunked messages. Notifies the proxies of that, and later of each {@link LeaderInfo#keyVersion}.
      *
      * @param replica runs a task on the replica's thread
      */
     void enableChunking(Executor replica) {
         limits.enableChunking();
-        for (int version : new int[] {ProtocolVersion.FIFTH, ProtocolVersion.SEVENTH}) {
+        for (int version : KEY_VERSIONS) {
             if (!setup.version().isAtLeast(version)) {
                 setup.version().whenAtLeast(version, () -> replica.execute(() -> watch.onUpgraded(leaderIs())));
             }
@@ -114,7 +118,7 @@ final class KnownLeader {
                 setup.contacts().get(),
                 limits.isChunkingEnabled(),
                 Optional.of(lineage),
-                IntStream.of(ProtocolVersion.EIGHTH, ProtocolVersion.SEVENTH, ProtocolVersion.FIFTH)
+                KEY_VERSIONS.stream()
                         .filter(setup.version()::isAtLeast)
                         .findFirst()
                         .orElse(0));

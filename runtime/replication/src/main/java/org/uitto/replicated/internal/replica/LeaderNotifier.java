@@ -24,7 +24,7 @@ final class LeaderNotifier {
 
     private final Set<ActorRef<ProxyInput>> proxies = new LinkedHashSet<>();
 
-    /** All proxies that have ever asked, until they are notified of protocol version 7. */
+    /** All proxies that have ever asked, until they are notified of protocol version 8. */
     private final Set<ActorRef<ProxyInput>> awaitingUpgrade = new LinkedHashSet<>();
 
     private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();

@@ -1,5 +1,7 @@
 package org.uitto.entity;
 
+import org.uitto.log.MembershipChange;
+import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -75,6 +77,28 @@ class DeferredErasureSimulationTest {
             assertPurged(cluster, id);
         }
         assertTrue(erased.size() > 1);
+    }
+
+    @Test
+    void aFollowerThatRestartsAfterTheUpgradePurgesAnEarlierErasure() {
+        NotebookCluster cluster = NotebookCluster.stopped(1);
+        cluster.settings().diskStoreChance(1).initialVersion(ProtocolVersion.SEVENTH);
+        cluster.configure("uitto.entities.shared-log = main\nuitto.erasure.delay = 5 s");
+        cluster.restart(CLIENT);
+        cluster.restartAll();
+        cluster.write(List.of("id"), secretOf("id") + ".");
+        cluster.join(cluster.client().erasure().erase(Notebook.KEY, "id", TIMEOUT));
+        MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.EIGHTH);
+        cluster.join(cluster.startOperator(cluster.nodes()).raft().operations().changeMembers(LOG.value(), upgrade, TIMEOUT));
+        snapshotSome(cluster, 7);
+
+        NodeId leader = cluster.leaderOf(LOG).orElseThrow();
+        cluster.restart(cluster.nodes().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow());
+
+        assertEquals(
+                new ErasureStatus(true, List.of()),
+                cluster.join(cluster.client().erasure().awaitCompletion(Notebook.KEY, "id", TIMEOUT)));
+        assertPurged(cluster, "id");
     }
 
     private static String secretOf(String id) {

@@ -232,8 +232,9 @@ final class Purger extends AbstractBehavior<Purger.Input> {
         return wait;
     }
 
+    /** Includes the erasures that were due here before the upgrade, because another replica may have applied them after it. */
     private boolean hasDeferred() {
-        return erasures.lastIndex() > erasedIndex;
+        return defers && erasures.lastIndex() > erasures.indexOf(Erasures.PURGE_ID);
     }
 
     /** Returns whether a part has resumed after the last erasure. The next purge needs a new entry then, because a snapshot does. */

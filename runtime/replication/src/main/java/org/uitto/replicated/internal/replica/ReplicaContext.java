@@ -165,6 +165,9 @@ final class ReplicaContext<Command, Event, State> {
                 sharedLog,
                 purgeIndex,
                 new Purger.Requests(this::requestPurge, () -> execute(this::requestPurgeIfLeading)));
+        if (sharedLog != null && !setup.version().isAtLeast(ProtocolVersion.EIGHTH)) {
+            setup.version().whenAtLeast(ProtocolVersion.EIGHTH, () -> execute(events::updatePurger));
+        }
         this.snapshots = new Snapshotter(
                 self,
                 setup.settings(),

@@ -49,9 +49,6 @@ final class CommandQueue {
     /** The batch size while side effects wait for this proxy. A long queue of them on the leader would outlast retries and transfers. */
     private static final int ACKNOWLEDGED_BATCH_SIZE = 64;
 
-    /** The number of batches in flight while commands of some of them wait in the mailboxes of their entities. */
-    private static final int MAX_BATCHES_WITH_BACKLOG = 64;
-
     private record EarlyResult(PendingCommand command, CommandResult result) {}
 
     private final String group;
@@ -62,12 +59,12 @@ final class CommandQueue {
     private final LargeMessages messages;
     private final RetryTimeouts timeouts;
     private final BatchThrottle throttle;
+    private final BatchWindow sent;
     private SizeLimit maxCommandSize;
     private Optional<ActorRef<ReplicaInput>> latestLeader = Optional.empty();
 
     // In sequence number order; retries come first.
     private final ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
-    private final List<SentBatch> sent = new ArrayList<>();
     private final List<PendingCommand> failedAttempts = new ArrayList<>();
 
     /** The results that wait for those of earlier commands, by number. */
@@ -84,9 +81,6 @@ final class CommandQueue {
     private long mark;
 
     private boolean wasLeaderUnready;
-
-    /** Whether an entity has answered since the last batch was sent, while commands of its batch or an earlier one still wait. */
-    private boolean hasBacklog;
 
     private @Nullable PendingCommand lastAnswered;
     private long nextNumber = 1;
@@ -116,6 +110,7 @@ final class CommandQueue {
         this.sessionRequest = new Backoff(settings.suspectAfter());
         this.messages = messages;
         this.throttle = throttle;
+        this.sent = new BatchWindow(settings.maxBatchesInFlight());
         this.timeouts = new RetryTimeouts(() -> messages.isComing(returnAddress)
                 || latestLeader
                         .filter(leader -> messages.waitingFor(leader) > 0)
@@ -153,11 +148,12 @@ final class CommandQueue {
         return isAbandoned;
     }
 
-    /** Retries a command that the leader admits only with {@code newMark}. */
+    /** Retries a command that the leader admits only with {@code newMark}, and the later ones, which have the outdated mark too. */
     void onFenced(PendingCommand command, long newMark) {
         command.notHandled();
         mark = newMark;
         retry(command); // Requeueing it also removes the abandoned commands.
+        sent.takeAfter(command.number()).forEach(this::retry);
     }
 
     /** Returns the number of commands that are waiting to be sent. */
@@ -168,7 +164,7 @@ final class CommandQueue {
     /** Returns the commands that are waiting or in flight. */
     List<PendingCommand> pending() {
         List<PendingCommand> all = new ArrayList<>(waiting);
-        sent.forEach(batch -> batch.addPendingTo(all));
+        sent.addPendingTo(all);
         early.values().forEach(each -> all.add(each.command()));
         return all;
     }
@@ -181,18 +177,7 @@ final class CommandQueue {
     boolean canSend() {
         return !waiting.isEmpty()
                 && !throttle.isWaiting()
-                && (sent.size() < settings.maxBatchesInFlight()
-                        || isRetryAwaited()
-                        || (sent.size() < MAX_BATCHES_WITH_BACKLOG
-                                && (hasBacklog || undelayedCount() < settings.maxBatchesInFlight())));
-    }
-
-    private int undelayedCount() {
-        int count = 0;
-        for (int i = 0; i < sent.size(); i++) {
-            count += sent.get(i).isDelayed ? 0 : 1;
-        }
-        return count;
+                && (sent.hasCapacity() || isRetryAwaited());
     }
 
     /** Returns whether the next command is a retry that all batches in flight are queued behind on the leader. */
@@ -246,7 +231,6 @@ final class CommandQueue {
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
                 batch.whenComplete(throttle.onSent(commands.size() == 1 && sent.isEmpty()));
                 sent.add(batch);
-                hasBacklog = false;
                 BatchHeader header = new BatchHeader(
                         inSession,
                         term,
@@ -278,10 +262,7 @@ final class CommandQueue {
     /** Returns the lowest sequence number without a reply. All lower ones are complete. */
     long firstUnanswered() {
         long first = early.isEmpty() ? firstNumberWaiting() : Math.min(early.firstKey(), firstNumberWaiting());
-        for (SentBatch batch : sent) {
-            first = batch.isComplete() ? first : Math.min(first, batch.firstUnanswered());
-        }
-        return first;
+        return Math.min(first, sent.firstUnanswered());
     }
 
     /** Returns which commands are complete. */
@@ -318,8 +299,8 @@ final class CommandQueue {
      * Returns false if the command already has a result or was retried since.
      */
     boolean accept(CommandResult result, BiConsumer<PendingCommand, CommandResult> onResult) {
-        if (result instanceof ProxyInput.Delayed) {
-            sent.forEach(batch -> batch.isDelayed |= batch.attempt() == result.attempt());
+        if (result instanceof ProxyInput.Delayed call) {
+            sent.onDelayed(call);
             return false;
         }
         PendingCommand command = takeFor(result).orElse(null);
@@ -352,8 +333,7 @@ final class CommandQueue {
             onResult.accept(first.command(), first.result());
         }
         if (lastAnswered != null && !entitiesOf(lastAnswered).isEmpty()) {
-            long number = lastAnswered.number();
-            hasBacklog = sent.stream().anyMatch(batch -> !batch.isComplete() && batch.firstNumber() <= number);
+            sent.onAnswered(lastAnswered.number());
             if (!early.isEmpty()) {
                 releaseResultsOfOtherEntities(onResult);
             }
@@ -362,14 +342,14 @@ final class CommandQueue {
         if (!overtaking.isEmpty()) {
             overtaking.headSet(firstUnanswered()).clear();
         }
-        removeCompleted();
+        sent.removeCompleted();
     }
 
     /** Passes on the results that only commands for other entities delay. Those refused by a split keep their order for the new group. */
     private void releaseResultsOfOtherEntities(BiConsumer<PendingCommand, CommandResult> onResult) {
         List<PendingCommand> numbered = new ArrayList<>(
                 waiting.stream().takeWhile(PendingCommand::hasNumber).toList());
-        sent.forEach(batch -> batch.addPendingTo(numbered));
+        sent.addPendingTo(numbered);
         early.values().forEach(each -> numbered.add(each.command()));
         numbered.sort(Comparator.comparingLong(PendingCommand::number));
         Set<String> delayed = new HashSet<>();
@@ -403,11 +383,9 @@ final class CommandQueue {
 
     /** Removes and returns the command of {@code result}. A committed result also counts for the next command to be retried. */
     private Optional<PendingCommand> takeFor(CommandResult result) {
-        for (SentBatch batch : sent) {
-            Optional<PendingCommand> command = batch.take(result);
-            if (command.isPresent()) {
-                return command;
-            }
+        Optional<PendingCommand> command = sent.take(result);
+        if (command.isPresent()) {
+            return command;
         }
         PendingCommand next = waiting.peek();
         return result.attempt() == CommandResult.ANY_ATTEMPT
@@ -449,15 +427,10 @@ final class CommandQueue {
 
     /** Removes and returns all commands that have no result. */
     List<PendingCommand> takeUnanswered() {
-        List<PendingCommand> all = recallIf(batch -> true);
+        List<PendingCommand> all = sent.recallIf(batch -> true);
         all.addAll(waiting);
         waiting.clear();
         return all;
-    }
-
-    /** Removes the batches whose commands all have a reply. */
-    private void removeCompleted() {
-        sent.removeIf(SentBatch::isComplete);
     }
 
     /**
@@ -509,18 +482,10 @@ final class CommandQueue {
             mark = 0;
             waiting.removeIf(CommandQueue::failIfAbandoned);
         }
-        requeue(recallIf(batch -> batch.term() < term));
+        requeue(sent.recallIf(batch -> batch.term() < term));
         // An uncommitted result would not reflect what the new leader does with an earlier command.
         requeue(discardEarlyIf(
                 each -> each.command().term() < term && each.result().attempt() != CommandResult.ANY_ATTEMPT));
-    }
-
-    private List<PendingCommand> recallIf(Predicate<SentBatch> isLost) {
-        List<SentBatch> lost = sent.stream().filter(isLost).toList();
-        sent.removeAll(lost);
-        List<PendingCommand> recalled = new ArrayList<>();
-        lost.forEach(batch -> recalled.addAll(batch.takePending()));
-        return recalled;
     }
 
     /**
@@ -528,7 +493,7 @@ final class CommandQueue {
      * began within that part still deduplicates them. A later one does not exist there, and neither does any of its commands.
      */
     void leaveHistory(long sharedIndex) {
-        List<PendingCommand> retries = recallIf(batch -> true);
+        List<PendingCommand> retries = sent.recallIf(batch -> true);
         retries.addAll(discardEarlyIf(each -> true));
         latestTerm = 0;
         maxCommandSize = packer.limit();
@@ -554,7 +519,7 @@ final class CommandQueue {
      * its commands.
      */
     void onSessionUnknown(long attempt) {
-        List<PendingCommand> retries = recallIf(batch -> batch.attempt() == attempt);
+        List<PendingCommand> retries = sent.recallIf(batch -> batch.attempt() == attempt);
         retries.forEach(PendingCommand::notHandled);
         if (retries.stream().anyMatch(this::isOfThisSession)) {
             session = Optional.empty();
@@ -579,14 +544,13 @@ final class CommandQueue {
             waiting.stream().filter(isTimedOut).forEach(timedOut::add);
             waiting.removeIf(isTimedOut);
         }
-        sent.forEach(batch -> timedOut.addAll(batch.takeTimedOut(isTimedOut, limitNanos, nowNanos)));
-        removeCompleted();
+        timedOut.addAll(sent.takeTimedOut(isTimedOut, limitNanos, nowNanos));
         return timedOut;
     }
 
     /** Requeues the batches whose retry timeout has expired. Returns whether there were any. */
     boolean resendOverdue(long nowNanos) {
-        List<PendingCommand> overdue = recallIf(batch -> timeouts.isTimedOut(
+        List<PendingCommand> overdue = sent.recallIf(batch -> timeouts.isTimedOut(
                 batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendCount()), nowNanos));
         requeue(overdue);
         return !overdue.isEmpty();
@@ -596,6 +560,6 @@ final class CommandQueue {
     boolean suspectsLeader(long nowNanos) {
         long suspectAfterNanos = settings.suspectAfter().toNanos();
         return (!waiting.isEmpty() && session.isEmpty())
-                || sent.stream().anyMatch(batch -> nowNanos - batch.sentAtNanos() >= suspectAfterNanos);
+                || sent.anyMatch(batch -> nowNanos - batch.sentAtNanos() >= suspectAfterNanos);
     }
 }

@@ -26,6 +26,9 @@ public final class PendingCommand {
     private int unresolvedAttempts;
     private @Nullable ReadToken token;
 
+    /** Whether a leader has reported that it waits for the disk store. A retry gets no such report. */
+    boolean isDelayed;
+
     /** Null unless this is a read that some replicas cannot serve. */
     @Nullable
     Refusals refusals;

@@ -21,9 +21,6 @@ final class SentBatch {
         void onComplete(boolean isCommitted);
     }
 
-    /** Whether one of its calls has had to wait for the disk store. */
-    boolean isDelayed;
-
     private final long attempt;
     private final long term;
     private final long sentAtNanos;
@@ -34,6 +31,7 @@ final class SentBatch {
     private int pendingCount;
     private int firstUnanswered;
     private boolean hasNewResults;
+    private boolean isDelayed;
     private long progressNanos;
     private Listener listener = isCommitted -> {};
 
@@ -57,6 +55,7 @@ final class SentBatch {
         long oldestAgeNanos = 0;
         for (PendingCommand command : commands) {
             maxSendCount = Math.max(maxSendCount, command.sendCount());
+            isDelayed |= command.isDelayed;
             oldestAgeNanos = Math.max(oldestAgeNanos, sentAtNanos - command.acceptedAtNanos());
         }
         this.sendCount = maxSendCount;
@@ -94,6 +93,19 @@ final class SentBatch {
     /** Returns the highest send count of its commands. */
     int sendCount() {
         return sendCount;
+    }
+
+    /** Records that the call with this number waits for the disk store, if it is pending here. */
+    void onDelayed(long number) {
+        peek(number).ifPresent(call -> {
+            call.isDelayed = true;
+            isDelayed = true;
+        });
+    }
+
+    /** Returns whether one of its calls has had to wait for the disk store, in this attempt or an earlier one. */
+    boolean isDelayed() {
+        return isDelayed;
     }
 
     boolean isComplete() {
@@ -156,7 +168,7 @@ final class SentBatch {
     }
 
     /** Removes and returns the pending commands that are {@code chosen}. */
-    private List<PendingCommand> takeIf(Predicate<PendingCommand> chosen) {
+    List<PendingCommand> takeIf(Predicate<PendingCommand> chosen) {
         List<PendingCommand> taken = new ArrayList<>();
         for (int index = 0; index < commands.length; index++) {
             PendingCommand command = commands[index];

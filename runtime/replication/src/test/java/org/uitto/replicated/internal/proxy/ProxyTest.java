@@ -135,6 +135,35 @@ class ProxyTest {
     }
 
     @Test
+    void aResentBatchThatWaitsForTheDiskStillLeavesRoomForAnother() {
+        harness.announceLeader(1, "x");
+        harness.tell("cold");
+        CommandBatch cold = harness.batchAt("x");
+        harness.answer(new ProxyInput.Delayed(first(cold), cold.header().attempt()));
+        harness.advance(ProxyHarness.SETTINGS.resendAfter().plusSeconds(1));
+        assertEquals(List.of("cold"), words(harness.batchAt("x")));
+        harness.tell("second");
+        harness.batchAt("x");
+
+        harness.tell("third");
+
+        assertEquals(List.of("third"), words(harness.batchAt("x")));
+    }
+
+    @Test
+    void aNewMarkResendsTheLaterCommandsWithoutFurtherRoundTrips() {
+        harness.announceLeader(1, "x");
+        harness.tell("fenced");
+        CommandBatch fenced = harness.batchAt("x");
+        harness.tell("later");
+        harness.batchAt("x");
+
+        harness.answer(new ProxyInput.Fenced(first(fenced), fenced.header().attempt(), 1));
+
+        assertEquals(List.of("fenced", "later"), words(harness.batchAt("x")));
+    }
+
+    @Test
     void batchesCommandsWhileMessagesAreInFlight() {
         harness.announceLeader(1, "x");
         List<String> expected = new ArrayList<>();

@@ -1,7 +1,5 @@
 package org.uitto.entity;
 
-import org.uitto.log.MembershipChange;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.log.GroupId;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
@@ -89,11 +89,17 @@ class DeferredErasureSimulationTest {
         cluster.write(List.of("id"), secretOf("id") + ".");
         cluster.join(cluster.client().erasure().erase(Notebook.KEY, "id", TIMEOUT));
         MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.EIGHTH);
-        cluster.join(cluster.startOperator(cluster.nodes()).raft().operations().changeMembers(LOG.value(), upgrade, TIMEOUT));
+        cluster.join(cluster.startOperator(cluster.nodes())
+                .raft()
+                .operations()
+                .changeMembers(LOG.value(), upgrade, TIMEOUT));
         snapshotSome(cluster, 7);
 
         NodeId leader = cluster.leaderOf(LOG).orElseThrow();
-        cluster.restart(cluster.nodes().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow());
+        cluster.restart(cluster.nodes().stream()
+                .filter(node -> !node.equals(leader))
+                .findFirst()
+                .orElseThrow());
 
         assertEquals(
                 new ErasureStatus(true, List.of()),

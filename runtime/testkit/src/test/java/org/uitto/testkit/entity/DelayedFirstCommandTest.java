@@ -1,7 +1,5 @@
 package org.uitto.testkit.entity;
 
-import org.uitto.log.ProtocolVersion;
-import org.uitto.log.MembershipChange;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.uitto.testkit.entity.DelayedFirstCallTest.assertFails;
 import static org.uitto.testkit.entity.DelayedFirstCallTest.on;
@@ -22,7 +20,9 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.GroupId;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.AskableRef;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
@@ -66,7 +66,9 @@ class DelayedFirstCommandTest {
                 if (order.item.isEmpty()) {
                     var changed =
                             Effect().persist(new Stock(stock.items, order.mode)).thenReply(order.replyTo, Stock::items);
-                    return order.mode == Mode.THROW || order.mode == Mode.UNHANDLED ? changed : changed.thenUnstashAll();
+                    return order.mode == Mode.THROW || order.mode == Mode.UNHANDLED
+                            ? changed
+                            : changed.thenUnstashAll();
                 } else if (stock.mode == Mode.UNHANDLED) {
                     return Effect().unhandled();
                 } else if (stock.mode == Mode.THROW
@@ -208,9 +210,7 @@ class DelayedFirstCommandTest {
                     change(run, Mode.ACCEPT);
                     script.accept(
                             run,
-                            run.cluster()
-                                    .leaderOf(new GroupId(groupOf(log)))
-                                    .orElseThrow());
+                            run.cluster().leaderOf(new GroupId(groupOf(log))).orElseThrow());
                 });
     }
 

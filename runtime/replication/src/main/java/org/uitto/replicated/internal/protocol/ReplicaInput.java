@@ -68,36 +68,10 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
         /** The maximum distance from a proxy's oldest pending command to its newest. Replicas keep this many replies. */
         public static final int MAX_AHEAD = 1 << 16;
 
-        /** Creates a header without a mark. */
-        public BatchHeader(
-                long session,
-                long term,
-                long attempt,
-                long firstNumber,
-                long firstUnanswered,
-                boolean isRetry,
-                boolean acceptsChunks,
-                boolean acknowledges) {
-            this(session, term, attempt, firstNumber, firstUnanswered, isRetry, acceptsChunks, acknowledges, NO_MARK);
-        }
-
-        public BatchHeader withMark(long newMark) {
-            return new BatchHeader(
-                    session,
-                    term,
-                    attempt,
-                    firstNumber,
-                    firstUnanswered,
-                    isRetry,
-                    acceptsChunks,
-                    acknowledges,
-                    newMark);
-        }
-
         /** Creates the header of a 0.1 proxy, which does not support chunking. */
         public BatchHeader(
                 long session, long term, long attempt, long firstNumber, long firstUnanswered, boolean isRetry) {
-            this(session, term, attempt, firstNumber, firstUnanswered, isRetry, false, false);
+            this(session, term, attempt, firstNumber, firstUnanswered, isRetry, false, false, NO_MARK);
         }
     }
 

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.internal.adapter.ActorRefAdapter;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.PromiseActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.AskHome;
@@ -17,6 +18,7 @@ import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.PrivateAccess;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.effect.KeyedCommand;
+import scala.concurrent.Future;
 
 /**
  * Finds the reply-to reference of a command: the single {@link ActorRef} returned by one of its no-argument methods,
@@ -86,9 +88,12 @@ public final class ReplyTargets {
 
     /** Returns whether {@code ref} belongs to an ask in this process that has its reply or has timed out. */
     public static boolean isEndedAsk(ActorRef<?> ref) {
-        return ref instanceof ActorRefAdapter<?> adapter
-                && adapter.classicRef() instanceof PromiseActorRef ask
-                && ask.result().isCompleted();
+        return isLocalAsk(ref) && resultOf(ref).isCompleted();
+    }
+
+    /** Returns the result of an ask in this process. */
+    public static Future<Object> resultOf(ActorRef<?> ask) {
+        return ((PromiseActorRef) Adapter.toClassic(ask)).result().future();
     }
 
     /** Returns whether an ask in this process has sent {@code command}. */
@@ -109,7 +114,11 @@ public final class ReplyTargets {
 
     /** Returns the command without its envelope and its idempotency key. */
     public static Object unwrap(Object command) {
-        return KeyedCommand.unwrap(command instanceof Envelope envelope ? envelope.message() : command);
+        return KeyedCommand.unwrap(withoutEnvelope(command));
+    }
+
+    public static Object withoutEnvelope(Object command) {
+        return command instanceof Envelope envelope ? envelope.message() : command;
     }
 
     private static Optional<Accessor> methodOf(Class<?> type) {

@@ -175,9 +175,7 @@ final class CommandQueue {
 
     /** Returns whether a batch can be sent, provided that a leader is known. */
     boolean canSend() {
-        return !waiting.isEmpty()
-                && !throttle.isWaiting()
-                && (sent.hasCapacity() || isRetryAwaited());
+        return !waiting.isEmpty() && !throttle.isWaiting() && (sent.hasCapacity() || isRetryAwaited());
     }
 
     /** Returns whether the next command is a retry that all batches in flight are queued behind on the leader. */

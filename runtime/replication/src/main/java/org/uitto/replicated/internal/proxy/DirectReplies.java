@@ -3,13 +3,10 @@ package org.uitto.replicated.internal.proxy;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.pattern.PromiseActorRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.behavior.HeldReplies;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 import scala.concurrent.ExecutionContext;
-import scala.concurrent.Future;
 
 /**
  * Notices when a reply may have bypassed a proxy, as that of a stashed command, a timer or {@code thenRun} does. The proxy does not learn the
@@ -25,7 +22,7 @@ final class DirectReplies {
     void onDone(ReplyHandler.Actor caller) {
         if (caller.isAwaited()) {
             openCount.incrementAndGet();
-            resultOf(caller.replyTo().orElseThrow())
+            ReplyTargets.resultOf(caller.replyTo().orElseThrow())
                     .onComplete(
                             result -> {
                                 count.incrementAndGet(); // First, because the proxy reads them in the other order.
@@ -62,11 +59,7 @@ final class DirectReplies {
             return !ReplyTargets.hasReplyTo(command) && HeldReplies.declaresRef(ReplyTargets.unwrap(command));
         }
         return caller.isAwaited()
-                ? resultOf(replyTo).value().exists(result -> result.isSuccess())
+                ? ReplyTargets.resultOf(replyTo).value().exists(result -> result.isSuccess())
                 : ReplyTargets.observesOrder(replyTo);
-    }
-
-    private static Future<Object> resultOf(ActorRef<Object> ask) {
-        return ((PromiseActorRef) Adapter.toClassic(ask)).result().future();
     }
 }

@@ -2,7 +2,6 @@ package org.uitto.replicated.internal.proxy;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
@@ -85,7 +84,7 @@ public final class PendingCommand {
     }
 
     boolean hasKey() {
-        return (command instanceof Envelope envelope ? envelope.message() : command) instanceof KeyedCommand;
+        return ReplyTargets.withoutEnvelope(command) instanceof KeyedCommand;
     }
 
     /** Returns whether it has an idempotency key, and its ask has ended. Its caller may have repeated it since. */

@@ -65,16 +65,6 @@ final class BatchCodec {
 
     static ReplicaInput readCommands(Input input, ActorRefSerializer refs, KryoLimits limits) {
         var proxy = refs.<ProxyInput>readRef(input);
-        BatchHeader header = readHeader(input, OlderPeers.isCurrent(proxy));
-        SerializedCommands payload = readPayload(input, limits);
-        BatchHeader marked = TaggedFields.readTrailing(input)
-                .number(MARK)
-                .map(header::withMark)
-                .orElse(header);
-        return MemoryReportBatch.decode(new CommandBatch(proxy, marked, payload));
-    }
-
-    private static BatchHeader readHeader(Input input, boolean acknowledges) {
         long session = input.readVarLong(true);
         long term = input.readVarLong(true);
         PaddedNumber attempt = PaddedNumber.read(input);
@@ -84,15 +74,19 @@ final class BatchCodec {
             throw new KryoException("Invalid command batch: number " + firstNumber + " cannot be " + ahead
                     + " ahead of the oldest pending command; the limit is " + BatchHeader.MAX_AHEAD);
         }
-        return new BatchHeader(
+        boolean isRetry = input.readBoolean();
+        SerializedCommands payload = readPayload(input, limits);
+        BatchHeader header = new BatchHeader(
                 session,
                 term,
                 attempt.value(),
                 firstNumber,
                 firstNumber - ahead,
-                input.readBoolean(),
+                isRetry,
                 attempt.flag(),
-                acknowledges);
+                OlderPeers.isCurrent(proxy),
+                TaggedFields.readTrailing(input).number(MARK).orElse(BatchHeader.NO_MARK));
+        return MemoryReportBatch.decode(new CommandBatch(proxy, header, payload));
     }
 
     static void writeReads(Output output, ActorRefSerializer refs, ReadBatch batch) {

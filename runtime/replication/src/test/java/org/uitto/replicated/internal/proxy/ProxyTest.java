@@ -197,12 +197,12 @@ class ProxyTest {
         harness.announceLeader(1, "x");
         harness.proxy.tell(new Words.Say("one", target.getRef()));
         CommandBatch lost = harness.batchAt("x");
-        assertEquals(new BatchHeader(70, 1, 1, 1, 1, false, true, true), lost.header());
+        assertEquals(new BatchHeader(70, 1, 1, 1, 1, false, true, true, BatchHeader.NO_MARK), lost.header());
 
         harness.announceLeader(2, "y");
         CommandBatch again = harness.batchAt("y");
         assertEquals(List.of("one"), words(again));
-        assertEquals(new BatchHeader(70, 2, 2, 1, 1, true, true, true), again.header());
+        assertEquals(new BatchHeader(70, 2, 2, 1, 1, true, true, true, BatchHeader.NO_MARK), again.header());
         harness.answer(harness.replied(first(lost), "by the first, late"));
         harness.answer(harness.replied(first(again), "by the second"));
 
@@ -304,7 +304,7 @@ class ProxyTest {
         harness.inbox.tell(new SessionUnknown(refused.header().attempt()));
         CommandBatch again = harness.batchAt("x");
 
-        assertEquals(new BatchHeader(99, 1, 2, 1, 1, false, true, true), again.header());
+        assertEquals(new BatchHeader(99, 1, 2, 1, 1, false, true, true, BatchHeader.NO_MARK), again.header());
         harness.answer(harness.replied(first(again), "done"));
         assertReply("done", reply);
     }

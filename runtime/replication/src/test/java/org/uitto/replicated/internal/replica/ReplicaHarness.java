@@ -305,7 +305,8 @@ public final class ReplicaHarness implements AutoCloseable {
                 Math.min(number, firstUnanswered),
                 resend,
                 acknowledges,
-                acknowledges);
+                acknowledges,
+                BatchHeader.NO_MARK);
         replica.tell(new CommandBatch(mailbox, header, payload));
     }
 

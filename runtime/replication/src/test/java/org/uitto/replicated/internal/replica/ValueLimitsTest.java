@@ -37,7 +37,7 @@ class ValueLimitsTest {
     private static CommandOrigin origin(boolean supportsChunking) {
         return new CommandOrigin(
                 KIT.<ProxyInput>createTestProbe().getRef(),
-                new BatchHeader(1, 1, 1, 1, 1, false, supportsChunking, false),
+                new BatchHeader(1, 1, 1, 1, 1, false, supportsChunking, false, BatchHeader.NO_MARK),
                 1,
                 Optional.empty(),
                 false,

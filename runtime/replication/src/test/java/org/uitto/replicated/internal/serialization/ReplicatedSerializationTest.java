@@ -230,14 +230,14 @@ class ReplicatedSerializationTest {
                 Arguments.of( // Version 0.1 reads this like the previous message.
                         new CommandBatch(
                                 ref(),
-                                new BatchHeader(9, 5, 7, 300, 299, true, true, false),
+                                new BatchHeader(9, 5, 7, 300, 299, true, true, false, BatchHeader.NO_MARK),
                                 new SerializedCommands(2, bytes)),
                         153,
                         REF + "09" + "05" + "8700" + "ac02" + "01" + "01" + "02" + "03" + "010203"),
                 Arguments.of( // Versions 0.2 and 0.3 read this like the previous message.
                         new CommandBatch(
                                 proxy(OlderPeers.NAME_SUFFIX),
-                                new BatchHeader(9, 5, 7, 300, 299, true, true, true),
+                                new BatchHeader(9, 5, 7, 300, 299, true, true, true, BatchHeader.NO_MARK),
                                 new SerializedCommands(2, bytes)),
                         153,
                         ascii("pekko://s@h:1/user/p~v4~v3#1") + "09" + "05" + "8700" + "ac02" + "01" + "01" + "02"
@@ -435,7 +435,7 @@ class ReplicatedSerializationTest {
 
     @Test
     void marksFollowTheLayoutOfVersion7() throws KryoSerializationException {
-        BatchHeader marked = new BatchHeader(9, 5, 7, 300, 299, true).withMark(4);
+        BatchHeader marked = new BatchHeader(9, 5, 7, 300, 299, true, false, false, 4);
 
         check.golden(
                 new CommandBatch(ref(), marked, new SerializedCommands(1, ByteString.fromInts(3))),

@@ -20,7 +20,10 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -174,6 +177,9 @@ class ColumnTypesTest {
 
     record Bill(BigDecimal net, BigDecimal rate, LocalDateTime due, Payment payment) implements KryoSerializable {}
 
+    record Tables(Set<Integer> numbers, Map<String, Set<String>> byName, Map<Balance, Set<Integer>> json)
+            implements KryoSerializable {}
+
     record Balance(long cents) implements KryoSerializable {}
 
     record StoredBalance(String text) implements KryoSerializable {}
@@ -233,6 +239,7 @@ class ColumnTypesTest {
     private static final EntityTypeKey<RecordCommand<Order>> ORDER = RecordBehavior.typeKey("Orders");
     private static final EntityTypeKey<RecordCommand<Bill>> BILL = RecordBehavior.typeKey("Bill");
     private static final EntityTypeKey<RecordCommand<Balance>> BALANCE = RecordBehavior.typeKey("Balance");
+    private static final EntityTypeKey<RecordCommand<Tables>> TABLES = RecordBehavior.typeKey("Hashed");
     private static final EntityTypeKey<SetBalance> WALLET = EntityTypeKey.create(SetBalance.class, "Wallet");
     private static final EntityTypeKey<RecordCommand<Everything>> EVERYTHING = RecordBehavior.typeKey("Everything");
     private static final EntityTypeKey<RecordCommand<Extreme>> EXTREME = RecordBehavior.typeKey("Extreme");
@@ -253,6 +260,7 @@ class ColumnTypesTest {
                     sharding.init(Entity.of(PAYMENT, context -> new RecordBehavior<Payment>(context) {}));
                     sharding.init(Entity.of(ORDER, context -> new RecordBehavior<Order>(context) {}));
                     sharding.init(Entity.of(BILL, context -> new RecordBehavior<Bill>(context) {}));
+                    sharding.init(Entity.of(TABLES, context -> new RecordBehavior<Tables>(context) {}));
                     sharding.init(Entity.of(BALANCE, BalanceRecord::new));
                     sharding.init(Entity.of(WALLET, context -> new Wallet(context.getEntityId())));
                 },
@@ -469,6 +477,36 @@ class ColumnTypesTest {
             assertEquals(
                     "12345678901234567.91,18446744073709551614,10,0.5,\"[1, '\"\"a\"\"']\",\"[9, 10, 11]\",9,0.2",
                     run.lines().get(1));
+        }
+    }
+
+    /** The order of a hash table depends on its class, its history and the process. */
+    @Test
+    void equalHashTablesAreEqualInSql() throws IOException {
+        try (Nodes nodes = start(Nodes.SHARED_LOG)) {
+            Set<Integer> numbers = Set.of(9, 10, 16, 33, 100, 1_000);
+            Map<String, Set<String>> byName = Map.of("z", Set.of("q", "b", "aa"), "ab", Set.of(), "p", Set.of("x"));
+            Map<Balance, Set<Integer>> json = Map.of(new Balance(1), numbers, new Balance(16), Set.of());
+            nodes.create(
+                    TABLES,
+                    Map.of(
+                            "jdk", new Tables(numbers, byName, json),
+                            "hash", new Tables(new HashSet<>(numbers), new HashMap<>(byName), new HashMap<>(json)),
+                            "linked", new Tables(new LinkedHashSet<>(List.of(10, 9)), Map.of(), Map.of())));
+
+            Run run = nodes.run(
+                    "sql",
+                    "select distinct numbers, byName from Hashed where id <> 'linked'",
+                    "select distinct json from Hashed where id <> 'linked'",
+                    "select numbers from Hashed where id = 'linked'",
+                    "--json");
+
+            assertEquals(
+                    List.of(
+                            "{'numbers':[9,10,16,33,100,1000],'byName':{'ab':[],'p':['x'],'z':['aa','b','q']}}",
+                            "{'json':[{'key':{'cents':16},'value':[]},{'key':{'cents':1},'value':[9,10,16,33,100,1000]}]}",
+                            "{'numbers':[10,9]}"),
+                    run.lines().stream().map(line -> line.replace('"', '\'')).toList());
         }
     }
 

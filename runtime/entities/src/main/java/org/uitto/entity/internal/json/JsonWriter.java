@@ -48,7 +48,9 @@ public final class JsonWriter {
     private final Map<Class<?>, List<LabeledField>> objects = new HashMap<>();
 
     private final int maxLength;
-    private boolean quotesDecimals;
+
+    /** Whether decimals are strings, and unordered containers are sorted. {@link JsonReader} needs their own order. */
+    private boolean isExact;
 
     /** Creates a writer for many {@linkplain #toLine lines} of at most about {@code maxLength} characters. Not thread-safe. */
     public JsonWriter(int maxLength) {
@@ -73,10 +75,10 @@ public final class JsonWriter {
         return writer.json.toString();
     }
 
-    /** Writes a part of a value with decimals as strings, which no parser rounds. Gives up like {@link #toJson(Object, int)}. */
+    /** Writes a part of a value with decimals as strings, which no parser rounds, and with its hash tables sorted. Gives up like {@link #toJson(Object, int)}. */
     public static String toExactJson(@Nullable Object value, DeclaredType declared, int maxLength) {
         JsonWriter writer = new JsonWriter(maxLength);
-        writer.quotesDecimals = true;
+        writer.isExact = true;
         writer.write(value, declared);
         return writer.json.toString();
     }
@@ -85,7 +87,7 @@ public final class JsonWriter {
     public StringBuilder toLine(Map<String, Object> fields) {
         json.setLength(0);
         enclosing.clear();
-        writeObject(fields, this::writeRoot);
+        writeObject(fields, true, this::writeRoot);
         return json;
     }
 
@@ -110,7 +112,7 @@ public final class JsonWriter {
             writeString(text);
         } else if (value instanceof Integer || value instanceof Long) {
             json.append(((Number) value).longValue());
-        } else if (quotesDecimals && (value instanceof BigDecimal || value instanceof scala.math.BigDecimal)) {
+        } else if (isExact && (value instanceof BigDecimal || value instanceof scala.math.BigDecimal)) {
             writeString(value.toString());
         } else if (value == null || value instanceof Boolean || isJsonNumber(value)) {
             json.append(value);
@@ -163,16 +165,17 @@ public final class JsonWriter {
         CollectionContents contents = CollectionContents.of(value);
         String text = contents == null ? textOf(value) : null;
         if (text != null && isOneOfSeveralEnums(value, declared)) {
-            writeObject(new TreeMap<>(Map.of("@class", type.getName(), "value", text)), this::writeString);
+            writeObject(new TreeMap<>(Map.of("@class", type.getName(), "value", text)), true, this::writeString);
         } else if (text != null) {
             writeString(text);
         } else if (contents != null && contents.isMap()) {
             writeMap(contents, declared);
         } else if (contents != null) {
-            writeArray(contents.items(), item -> write(item, declared.argument(0, 1)));
+            writeArray(contents.items(), contents.isOrdered(), item -> write(item, declared.argument(0, 1)));
         } else if (type.isArray()) {
             writeArray(
                     IntStream.range(0, Array.getLength(value))::iterator,
+                    true,
                     (Integer i) -> write(Array.get(value, i), DeclaredType.UNKNOWN));
         } else {
             writeFields(value, declared, objects.computeIfAbsent(type, JsonWriter::fieldsOf));
@@ -257,11 +260,11 @@ public final class JsonWriter {
             if (text == null
                     || byText.put(text, new Part(((Map.Entry<?, ?>) item).getValue(), declared.argument(1, 2)))
                             != null) {
-                writeArray(map.items(), entry -> writeEntry((Map.Entry<?, ?>) entry, declared));
+                writeArray(map.items(), map.isOrdered(), entry -> writeEntry((Map.Entry<?, ?>) entry, declared));
                 return;
             }
         }
-        writeObject(byText, part -> write(part.value, part.declared));
+        writeObject(byText, map.isOrdered(), part -> write(part.value, part.declared));
     }
 
     private void writeEntry(Map.Entry<?, ?> entry, DeclaredType map) {
@@ -272,27 +275,18 @@ public final class JsonWriter {
         json.append('}');
     }
 
-    private <T> void writeObject(Map<String, T> fields, Consumer<T> writer) {
-        writeAll('{', fields.entrySet(), '}', field -> {
+    private <T> void writeObject(Map<String, T> fields, boolean isOrdered, Consumer<T> writer) {
+        JsonItems.append(json.append('{'), fields.entrySet(), isExact && !isOrdered, field -> {
             writeString(field.getKey());
             json.append(':');
             writer.accept(field.getValue());
         });
+        json.append('}');
     }
 
-    private <T> void writeArray(Iterable<T> items, Consumer<T> writer) {
-        writeAll('[', items, ']', writer);
-    }
-
-    private <T> void writeAll(char start, Iterable<T> items, char end, Consumer<T> writer) {
-        json.append(start);
-        String separator = "";
-        for (T item : items) {
-            json.append(separator);
-            separator = ",";
-            writer.accept(item);
-        }
-        json.append(end);
+    private <T> void writeArray(Iterable<T> items, boolean isOrdered, Consumer<T> writer) {
+        JsonItems.append(json.append('['), items, isExact && !isOrdered, writer);
+        json.append(']');
     }
 
     private void writeString(String text) {

@@ -32,6 +32,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.json.JsonItems;
 import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.rebuild.ExportWriter;
 import org.uitto.kryo.internal.ClassModel;
@@ -44,8 +45,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Writes the values of one declared type as JSON from which SQL reads them exactly, and describes their
- * {@link Column}. Only integers and finite doubles are JSON numbers, because a parser may round others. Not
- * thread-safe.
+ * {@link Column}. Only integers and finite doubles are JSON numbers, because a parser may round others. Hash tables
+ * are sorted, because SQL compares lists and maps by position. Not thread-safe.
  */
 abstract class ColumnWriter {
     private static final String TIMESTAMP_NS = "TIMESTAMP_NS";
@@ -388,12 +389,9 @@ abstract class ColumnWriter {
                     : value instanceof scala.collection.Iterable<?> elements // The items of a range are its bounds.
                             ? CollectionConverters.asJava(elements)
                             : (Collection<?>) value;
-            String separator = "";
-            json.append('[');
-            for (Object item : items) {
-                element.write(item, json.append(separator));
-                separator = ",";
-            }
+            CollectionContents contents = CollectionContents.of(value);
+            boolean sorts = contents != null && !contents.isOrdered();
+            JsonItems.append(json.append('['), items, sorts, item -> element.write(item, json));
             json.append(']');
         }
 
@@ -403,13 +401,13 @@ abstract class ColumnWriter {
         }
     }
 
-    private static Iterable<?> itemsOf(Object container) {
+    private static CollectionContents contentsOf(Object container) {
         CollectionContents contents = CollectionContents.of(container);
         if (contents == null) {
             throw new IllegalArgumentException(
                     "the elements of its " + container.getClass().getName() + " are unknown");
         }
-        return contents.items();
+        return contents;
     }
 
     private static final class Entries extends ColumnWriter {
@@ -425,17 +423,15 @@ abstract class ColumnWriter {
         @Override
         void writePresent(Object map, StringBuilder json) {
             String quote = keys instanceof Literal ? "\"" : "";
-            String separator = "";
-            json.append('{');
-            for (Object item : itemsOf(map)) {
+            CollectionContents contents = contentsOf(map);
+            JsonItems.append(json.append('{'), contents.items(), !contents.isOrdered(), item -> {
                 Map.Entry<?, ?> entry = (Map.Entry<?, ?>) item;
                 if (entry.getKey() == null) {
                     throw new IllegalArgumentException("it has a map with a null key, which SQL cannot hold");
                 }
-                keys.write(entry.getKey(), json.append(separator).append(quote));
+                keys.write(entry.getKey(), json.append(quote));
                 values.write(entry.getValue(), json.append(quote).append(':'));
-                separator = ",";
-            }
+            });
             json.append('}');
         }
 

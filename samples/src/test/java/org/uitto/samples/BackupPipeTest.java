@@ -93,6 +93,7 @@ class BackupPipeTest {
         CommandRun made = backupTo(piped);
         CommandRun cut = restoreFrom(Arrays.copyOf(piped.toByteArray(), piped.size() - 1), "--config=" + next);
         CommandRun restored = restoreFrom(piped.toByteArray(), "--config=" + next);
+        CommandRun again = restoreFrom(piped.toByteArray(), "--config=" + next);
 
         assertEquals(0, made.exitCode(), made::toString);
         assertEquals("", made.out());
@@ -101,6 +102,8 @@ class BackupPipeTest {
         assertEquals(3, cut.exitCode());
         assertTrue(cut.err().contains("The input is truncated"), cut::toString);
         assertTrue(restored.out().startsWith("Restored 1 group to node x"), restored::toString);
+        assertTrue(restored.out().contains("the same configuration and working directory"), restored::toString);
+        assertTrue(again.err().contains("stop the node, and move its whole data directory away"), again::toString);
     }
 
     @Tag("thorough")

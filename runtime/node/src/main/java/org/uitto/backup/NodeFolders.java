@@ -74,7 +74,7 @@ final class NodeFolders {
             if (Files.exists(folder.getValue()) && !isEmpty(folder.getValue())) {
                 throw new UnusableBackupException(
                         "Folder " + folder.getValue() + " (" + folder.getKey()
-                                + ") is not empty, and a backup can only be restored to a new node. If the data is not needed, move that folder away.");
+                                + ") is not empty, and a backup can only be restored to a new node. If its data is not needed, stop the node, and move its whole data directory away.");
             }
             requireRemovable(folder.getKey(), folder.getValue());
         }

@@ -52,7 +52,7 @@ final class SnapshotFileRestore {
             throw new UnusableBackupException(
                     "The disk store (" + StoreSettings.DIRECTORY
                             + ", by default beside the journal) already has data of " + group
-                            + ", and a backup can only be restored to a new node. If the data is not needed, move that folder away.");
+                            + ", and a backup can only be restored to a new node. If its data is not needed, stop the node, and move that folder and its data directory away.");
         }
         String folder = root + "/" + manifest.folder();
         manifest.files().stream()

@@ -105,7 +105,8 @@ final class BackupText {
                         + group.after()
                                 .map(after -> "incremental after entry " + after.index() + ", ")
                                 .orElse("snapshot " + size(group.snapshotBytes()) + ", then ")
-                        + group.entryCount() + " entries (" + size(group.entryBytes()) + ").");
+                        + group.entryCount() + (group.entryCount() == 1 ? " entry (" : " entries (")
+                        + size(group.entryBytes()) + ").");
             }
             partial(summary).ifPresent(text -> out.println("  " + text));
         }

@@ -295,8 +295,8 @@ public final class RestoreCommand implements Callable<Integer> {
             Path log = restored.folders().get(restored.folders().size() - 1);
             format.printText(
                     out,
-                    "The data is in " + log
-                            + ". Start the node with this directory, and check that \"status\" shows it as the leader of the restored groups.");
+                    "The log is in " + log
+                            + ". Start the node with the same configuration and working directory, and check that \"status\" shows it as the leader of the restored groups.");
         }
         restored.elsewhere()
                 .forEach(

@@ -15,8 +15,10 @@ import java.io.InputStreamReader;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -88,11 +90,12 @@ class BulkWorkTest {
     private List<String> importOwners(Path file) throws IOException {
         var text = new InputStreamReader(BOMInputStream.builder().setPath(file).get(), UTF_8.newDecoder());
         try (CSVParser rows = CSVFormat.DEFAULT.builder().setHeader().get().parse(text)) {
+            Set<String> ids = new HashSet<>();
             return forEach(
                     Source.fromIterator(rows::iterator),
-                    row -> row.isConsistent()
+                    row -> row.isConsistent() && ids.add(row.get("id"))
                             ? owners.create(row.get("id"), new Owner(row.get("email")))
-                            : failedFuture(new IOException("Wrong number of cells")));
+                            : failedFuture(new IOException("Wrong number of cells, or a repeated id")));
         }
     }
 
@@ -111,12 +114,13 @@ class BulkWorkTest {
                 .mapToObj(i -> i + ",\"Müller, " + i + "\"\r\n")
                 .collect(Collectors.joining());
         String bad = "short\r\n\r\nlong,Miller, Hans\r\n,no id\r\ntwin,from an earlier run\r\n";
-        Path file = Files.writeString(folder.resolve("owners.csv"), "\uFEFFid,email\r\n" + bad + rows);
+        Path file =
+                Files.writeString(folder.resolve("owners.csv"), "\uFEFFid,email\r\n" + bad + rows + "999,again\r\n");
 
         for (int run = 0; run < 2; run++) {
             List<String> problems = importOwners(file);
 
-            assertEquals(4, problems.size(), problems::toString);
+            assertEquals(5, problems.size(), problems::toString);
             assertEquals(
                     1,
                     problems.stream()

@@ -1,6 +1,7 @@
 package org.uitto.samples.seats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.uitto.internal.testing.Waiting.await;
@@ -13,6 +14,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -126,8 +128,9 @@ class ReadingTest {
                     .readiness(Duration.ofSeconds(1))
                     .toCompletableFuture()
                     .join();
-            readiness.reasons().forEach(System.err::println);
-            exchange.sendResponseHeaders(readiness.isReady() ? 200 : 503, -1);
+            exchange.sendResponseHeaders(readiness.isReady() ? 200 : 503, 0);
+            exchange.getResponseBody()
+                    .write(String.join("\n", readiness.reasons()).getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
         server.createContext("/live", exchange -> {
@@ -141,7 +144,10 @@ class ReadingTest {
         server.start();
         try {
             URI ready = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/ready");
-            assertEquals(503, statusOf(ready));
+            HttpResponse<String> unready = HttpClient.newHttpClient()
+                    .send(HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.ofString());
+            assertEquals(503, unready.statusCode());
+            assertFalse(unready.body().isBlank());
             assertEquals(200, statusOf(ready.resolve("/live")));
 
             Raft.get(system).start(ReplicatedActor.of("counter", Counter::new));

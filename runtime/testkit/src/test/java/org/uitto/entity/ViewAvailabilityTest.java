@@ -117,6 +117,32 @@ class ViewAvailabilityTest {
         assertEquals(List.of(Set.of("anna", "bert"), Set.of("anna", "bert")), skipped);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQuerySkipsNoEntityThatHasFailedOnlyOnOneFollower(boolean isOnDisk) {
+        start(isOnDisk);
+        cluster.write(List.of("anna"), "");
+        cluster.write(List.of("bert"), Notebook.POISON);
+        deploy(initials);
+        NodeId canary = cluster.follower();
+        cluster.faults.put(canary, Fault.EVENT_HANDLER);
+        cluster.restart(canary);
+        cluster.settle();
+        List<Set<String>> skipped = new ArrayList<>();
+
+        for (NodeId node : cluster.nodes()) {
+            assertEquals(
+                    1,
+                    cluster.join(cluster.on(node)
+                            .query(initials)
+                            .skipFailed(skipped::add)
+                            .count(TIMEOUT)));
+        }
+
+        assertEquals(1, cluster.statusOf(canary).failedEntities().count());
+        assertEquals(List.of(Set.of("anna"), Set.of("anna"), Set.of("anna")), skipped);
+    }
+
     @Test
     void aQuerySkipsFailedEntitiesAlthoughTwoContactPointsAreGone() {
         start(false);

@@ -243,7 +243,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             var result = ViewIndex.query(
                     key, entities, splits.readableUpTo(entities, request.basic().endSlice()), request);
             return Decision.of(
-                    entities, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), new DeferredReply(result))));
+                    entities,
+                    List.of(new Step.Reply(
+                            request.replyTo().unsafeUpcast(), new DeferredReply(result, request.skipsFailed()))));
         } else if (command instanceof ScanMessage.Hold<Command> hold) {
             splits.readableUpTo(entities, hold.endSlice());
             return Decision.of(

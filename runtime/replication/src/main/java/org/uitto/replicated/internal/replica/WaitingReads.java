@@ -264,7 +264,13 @@ final class WaitingReads<Command, Event, State> {
             }
             Step.Reply reply = decision.replyTo(ReplyTargets.of(command).orElse(null));
             if (reply != null && reply.message() instanceof DeferredReply deferred) {
-                return await(batch, number, deferred.result().toCompletableFuture());
+                return deferred.omitsFailures() && redirectsFailures.getAsBoolean()
+                        ? new Failed(
+                                number,
+                                batch.attempt(),
+                                Failure.NOT_LEADER,
+                                "The leader may have fewer failed entities")
+                        : await(batch, number, deferred.result().toCompletableFuture());
             }
             return reply == null
                     ? rejected(

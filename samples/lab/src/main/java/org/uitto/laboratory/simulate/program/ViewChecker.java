@@ -15,6 +15,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.Key;
@@ -32,7 +34,9 @@ import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.World;
@@ -248,20 +252,30 @@ final class ViewChecker {
             }
         }
         String group = cluster.commands().groups().get(0);
+        Predicate<ViewStatus> isExpected = view -> view.problem().isEmpty()
+                || (view.name().equals(CartView.FAILING.view.name())
+                        && !brokenIn(states).isEmpty());
         for (NodeId node : cluster.commands().configurationOf(group).members().keySet()) {
-            var views = cluster.retry(
-                            "A member has no status",
-                            () -> operator.operations().status(group, SimulatedCluster.addressOf(node), TIMEOUT))
-                    .views();
-            require(
-                    views.stream()
-                            .allMatch(view -> view.problem().isEmpty()
-                                    || (view.name().equals(CartView.FAILING.view.name())
-                                            && !brokenIn(states).isEmpty())),
-                    "A view has a problem",
-                    node,
-                    views);
+            List<ViewStatus> views = viewsAfter(0, group, node);
+            if (!views.stream()
+                    .allMatch(isExpected)) { // A follower may learn of the last commit only with a heartbeat.
+                long lastIndex = cluster.retry(
+                        "The commit index cannot be read",
+                        () -> operator.process().raft().eventPages(group).committedIndex());
+                views = viewsAfter(lastIndex, group, node);
+            }
+            require(views.stream().allMatch(isExpected), "A view has a problem", node, views);
         }
+    }
+
+    /** Returns the views of a replica once it has applied {@code index}. */
+    private List<ViewStatus> viewsAfter(long index, String group, NodeId node) {
+        Supplier<ReplicaStatus> status = () -> cluster.retry(
+                "A member has no status",
+                () -> cluster.commands().operations().status(group, SimulatedCluster.addressOf(node), TIMEOUT));
+        cluster.await(
+                "A member did not catch up", () -> index == 0 || status.get().appliedIndex() >= index, () -> node);
+        return status.get().views();
     }
 
     /** Returns the entities for whose states {@link CartView#FAILING} throws. */

@@ -53,6 +53,7 @@ run_maven() {
   # Stopping the nodes of a test makes it fail, so later output and reports do not count.
   touch "$work/ended"
   if ((code == 124)); then
+    sleep 0.1 # File times are coarse, and a later report must be newer.
     # The tests get 10 s to stop their nodes and delete their folders.
     kill "$maven" 2> /dev/null || true
     for _ in {1..100}; do

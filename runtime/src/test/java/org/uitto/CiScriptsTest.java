@@ -170,6 +170,14 @@ class CiScriptsTest {
         run(Map.of("FAILING", "a.Class7Test"), ".ci/run thorough").assertExit(1, "To repeat a.Class7Test");
     }
 
+    @Test
+    void aRunOfAllClassesFailsIfOneFails() throws Exception {
+        Result result = run(Map.of("FAILING", "*"), ".ci/run all thorough");
+
+        result.assertExit(1, "To repeat a.QuickTest");
+        assertTrue(result.output.contains("-Dmaven.test.failure.ignore"), "It must not skip the later modules");
+    }
+
     @Tag("thorough")
     @Test
     void aRunPassesIfItsDeadlineStopsAClass() throws Exception {

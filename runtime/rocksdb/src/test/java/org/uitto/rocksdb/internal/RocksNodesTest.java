@@ -139,7 +139,9 @@ class RocksNodesTest {
         join(entity(node, BATCH).<Integer>ask(replyTo -> new Swap(Blob.of(BATCH), replyTo), TIMEOUT));
         long incarnation = statusOf(node).incarnation();
 
-        new LocalStoreFiles(folder.resolve("old/journal-store")).delete("working-copies");
+        // Moved first, because the store may create a file in it at any time.
+        Files.move(folder.resolve("old/journal-store/working-copies"), folder.resolve("deleted"));
+        new LocalStoreFiles(folder).delete("deleted");
         assertEquals(
                 SnapshotOutcome.Result.FAILED,
                 join(Raft.get(node).operations().takeSnapshot(KEY.group(), address("old"), TIMEOUT))

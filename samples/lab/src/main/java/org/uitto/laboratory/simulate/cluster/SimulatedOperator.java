@@ -368,6 +368,7 @@ public final class SimulatedOperator {
     private void recover() {
         List<NodeId> lost = some(members, members.size() / 2 + 1);
         List<NodeId> survivors = without(members, lost);
+        workload.beforeLossOfMajority();
         if (random.chance(0.7)) {
             world.network().partition(survivors, lost);
             runForUpTo(10);

@@ -63,6 +63,9 @@ public interface Workload {
     /** Called before a group falls behind splits that its recovery will not undo. The events in between are lost. */
     default void beforeMissedSplits() {}
 
+    /** Called directly before most members are lost, while the clients are running. */
+    default void beforeLossOfMajority() {}
+
     /** Called when a recovery starts a history, in which the affected entities may lack their latest events. */
     void onRecovery(Predicate<String> isAffected);
 

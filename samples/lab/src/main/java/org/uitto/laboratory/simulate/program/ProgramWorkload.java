@@ -252,12 +252,9 @@ public final class ProgramWorkload implements Workload {
         }
     }
 
-    /** A wrong clock lets keys expire. The model needs the events of a recovery's survivors, and cannot explain those of a leader whose state is corrupt. */
+    /** A wrong clock lets keys expire. The model cannot explain the events of a leader whose state is corrupt. */
     @Override
     public boolean prepare(OperatorAction action) {
-        if (action == OperatorAction.RECOVER) {
-            cluster.commands().awaitEventHistories();
-        }
         if (!types.prepare(action)) {
             return false;
         }
@@ -323,6 +320,12 @@ public final class ProgramWorkload implements Workload {
     @Override
     public void beforeMissedSplits() {
         settle();
+        cluster.commands().awaitEventHistories();
+    }
+
+    /** The model needs all events of the survivors. One that has just caught up by a snapshot is still copying them. */
+    @Override
+    public void beforeLossOfMajority() {
         cluster.commands().awaitEventHistories();
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.backup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.backup.BackedUpCluster.to;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +33,21 @@ class SharedLocationTest {
         cluster.awaitPoint(node);
         cluster.await(
                 node, status -> status.errors().isEmpty() && status.notices().isEmpty());
+    }
+
+    /** A node learns of a point some time after the holder has made it, and the status does not show when. */
+    private static void awaitRemembered(BackedUpCluster cluster, String node, Path location) {
+        waitAtMost(BackedUpCluster.TIMEOUT).ignoreExceptions().until(() -> {
+            try (Stream<Path> files = Files.walk(cluster.dataOf(node).resolve("journal"))) {
+                for (Path segment : files.filter(file -> file.toString().endsWith(".segment"))
+                        .toList()) {
+                    if (Files.readString(segment, ISO_8859_1).contains(location.toString())) {
+                        return true;
+                    }
+                }
+                return false;
+            }
+        });
     }
 
     @Test
@@ -143,7 +160,7 @@ class SharedLocationTest {
         try (BackedUpCluster cluster = new BackedUpCluster(folder, to(folder.resolve("old")), "a", "b", "c")) {
             NODES.forEach(node -> cluster.start(node, "one"));
             awaitHealthy(cluster, "a");
-            awaitHealthy(cluster, "a");
+            NODES.forEach(node -> awaitRemembered(cluster, node, folder.resolve("old")));
 
             for (String node : NODES) {
                 cluster.nodes.stop(node);

@@ -31,6 +31,10 @@ final class RolloutTracker {
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(2);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
+    /** In these roles, a status may have the initial members and protocol version 1, with which nobody would be asked. */
+    private static final Set<GroupStatus.Role> WITHOUT_LOG =
+            Set.of(GroupStatus.Role.RECOVERING, GroupStatus.Role.NEWCOMER, GroupStatus.Role.HALTED);
+
     private final ReleaseChecks<?> checks;
 
     /** The members that have not named this release since they were last asked. All are asked again, because one may have been rolled back. */
@@ -97,10 +101,7 @@ final class RolloutTracker {
 
     void onRaftStatus(GroupStatus status) {
         Configuration members = status.configuration();
-        if (!isRoundDue
-                || !isAsking()
-                || status.role() == GroupStatus.Role.NEWCOMER
-                || !members.isMember(status.node())) {
+        if (!isRoundDue || !isAsking() || WITHOUT_LOG.contains(status.role()) || !members.isMember(status.node())) {
             return;
         }
         isRoundDue = false;
@@ -140,16 +141,20 @@ final class RolloutTracker {
         });
     }
 
-    /** Both states have all acknowledged values, so the replica serves until it has the copy. A leader cannot install one. */
+    /**
+     * Both states have all acknowledged values, so the replica serves until it has the copy. A leader cannot install one, so it hands over, but
+     * only to a voter that has the state. Any other would hand back, and each election would cancel a copy.
+     */
     private void onLowerOrigin(ReleaseReport report) {
+        boolean isLeader = !successors.isEmpty();
         if ((hasRequestedState && report.state().kind() != StateOffer.Kind.OF_SOLE_VOTER)
-                || isSoleVoter
+                || (isLeader && !successors.contains(report.from().node()))
                 || !hasUsableState()) {
             return;
         }
         hasRequestedState = true;
-        if (successors.size() > 1) {
-            checks.host.transferLeadership(Optional.of(report.from().node()).filter(successors::contains));
+        if (isLeader) {
+            checks.host.transferLeadership(Optional.of(report.from().node()));
         }
         checks.host.copyState(
                 report.from().contact(),

@@ -24,6 +24,9 @@ public final class LogHistories {
     /** The history of a node with an empty log. */
     public static final int NONE = 0;
 
+    /** The faults and operations of a run cause far fewer in one group. */
+    private static final int MAX_ELECTIONS = 200;
+
     private final World world;
     private final EntityCluster cluster;
     private final GroupId firstGroup;
@@ -39,6 +42,7 @@ public final class LogHistories {
 
     private final Set<List<Object>> leaderships = new HashSet<>();
 
+    private final Map<List<Object>, Set<Long>> termsWithLeader = new HashMap<>();
     private final Set<List<Object>> configurations = new HashSet<>();
     private int historyCount;
 
@@ -165,6 +169,11 @@ public final class LogHistories {
             log.configurationAt(log.last().index())
                     .ifPresent(members -> cluster.require(
                             members.voters().size() >= minVoters, "A group has shrunk", group, members));
+        }
+        if (isLeader) {
+            Set<Long> terms = termsWithLeader.computeIfAbsent(List.of(group, history), any -> new HashSet<>());
+            terms.add(state.term());
+            cluster.require(terms.size() <= MAX_ELECTIONS, "The leadership of a group keeps changing", group);
         }
         if (isLeader && leaderships.add(List.of(group, history, node))) {
             world.trace().add(node + " first leads " + group + " of history " + history + " in term", state.term());

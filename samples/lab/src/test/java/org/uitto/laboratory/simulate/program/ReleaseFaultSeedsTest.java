@@ -30,6 +30,12 @@ class ReleaseFaultSeedsTest {
 
     @Tag("thorough")
     @Test
+    void votersCopyTheStateOfALearnerWithoutPassingTheLeadershipBackAndForth() {
+        assertTrue(runReleases(1_200_083, 1_200_083).contains("OPERATION: MOVE"));
+    }
+
+    @Tag("thorough")
+    @Test
     void theMembersOfAnEmptyGroupAreReadyWhenAllHaveRemovedAMigration() {
         assertTrue(runReleases(237_607_762, 237_607_762)
                 .containsAll(Set.of("CUT: MEMBERS_OF_NEW_GROUP", "RELEASE: REMOVE_MIGRATION")));

@@ -81,6 +81,12 @@ class SharedLogSimulationTest {
 
     @Tag("thorough")
     @Test
+    void aCanaryThatIsStillReadingItsLogDoesNotCountItsRolloutAsComplete() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_048), "RELEASE: SKIPPED MIGRATION");
+    }
+
+    @Tag("thorough")
+    @Test
     void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
         assertChoices(
                 ClusterPreset.SHARED_PROGRAMS

@@ -60,6 +60,16 @@ public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannot
                 .findFirst();
     }
 
+    /** Returns whether the leader of {@code log} has a type. */
+    public boolean leaderHas(GroupId log, GroupId type) {
+        Optional<GroupStatus> leader = census.leaderOf(log);
+        return census.responsive().stream()
+                .flatMap(node -> node.statuses().stream())
+                .filter(status -> leader.equals(Optional.of(status.group())))
+                .anyMatch(status ->
+                        partIn(status, type).filter(PartStatus::isInLog).isPresent());
+    }
+
     private static Optional<PartStatus> partIn(ReplicaStatus status, GroupId type) {
         return status.parts().stream()
                 .filter(part -> part.group().equals(type.value()))

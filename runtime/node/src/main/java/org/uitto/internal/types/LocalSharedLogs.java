@@ -84,6 +84,12 @@ final class LocalSharedLogs {
         return listed().contains(log);
     }
 
+    /** Returns whether this node's replica of {@code log} has {@code part} in its catalog. */
+    boolean hasPart(GroupId log, GroupId part) {
+        SharedLog local = started.get(log);
+        return local != null && local.hasPart(part.value());
+    }
+
     /** Returns whether this node's replica of {@code log} has applied the retirement of {@code part}. */
     boolean hasRetired(GroupId log, GroupId part) {
         SharedLog local = started.get(log);

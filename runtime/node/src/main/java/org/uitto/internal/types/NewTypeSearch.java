@@ -120,7 +120,13 @@ final class NewTypeSearch {
         List<PlacedType> ready = new ArrayList<>();
         for (PlacedType placed : asked) {
             found.logOf(placed.group()).ifPresent(log -> aliases.add(placed.group(), log));
-            if (!placement.isPending(placed) || aliases.logOf(placed.group()).isPresent()) {
+            placed.isOnLeader |= found.leaderHas(placed.log(), placed.group());
+            if (!placement.isPending(placed)) {
+                continue;
+            } else if (aliases.logOf(placed.group()).isPresent()) {
+                if (isMissing(placed, found)) {
+                    ready.add(placed);
+                }
                 continue;
             } else if (found.hasData(placed.group())) {
                 placement.useOwnGroups(placed);
@@ -158,6 +164,15 @@ final class NewTypeSearch {
                                     .toList()),
                     done -> {});
         }
+    }
+
+    /** Returns whether the log lacks a type that this node already runs in it, and may add it. */
+    private boolean isMissing(PlacedType placed, PlacementCensus found) {
+        return placed.phase == Phase.SHARED
+                && placement.mayBeMissing(placed)
+                && found.obstacleToAdd(placed.group(), placed.log()).isEmpty()
+                && !found.hasData(placed.group())
+                && lostFirstGroup(placed).isEmpty();
     }
 
     /** Takes this node's steps towards running a new type in its log, and returns what they wait for. */

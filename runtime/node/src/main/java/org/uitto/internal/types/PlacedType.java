@@ -27,6 +27,9 @@ final class PlacedType {
     boolean isAttached;
     volatile boolean isWanted;
 
+    /** Whether a census has found it on the leader of its configured log. */
+    boolean isOnLeader;
+
     /** Why its configured log cannot take it; null if it may. */
     volatile @Nullable String refusal;
 

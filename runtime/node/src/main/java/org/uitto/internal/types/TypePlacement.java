@@ -1,6 +1,7 @@
 package org.uitto.internal.types;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
+import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.internal.census.CensusTaker;
 import org.uitto.internal.census.NodeCensus;
@@ -309,8 +311,10 @@ public final class TypePlacement implements TypeLocations {
                         pause,
                         () -> execute(() -> {
                             isScheduled = false;
-                            if (!isWaiting && !in(Phase.NEW).isEmpty()) {
-                                search.takeCensus(in(Phase.NEW), false);
+                            List<PlacedType> open = new ArrayList<>(in(Phase.NEW));
+                            in(Phase.SHARED).stream().filter(this::mayBeMissing).forEach(open::add);
+                            if (!isWaiting && !open.isEmpty()) {
+                                search.takeCensus(open, false);
                             }
                         }),
                         environment.system().executionContext());
@@ -324,13 +328,27 @@ public final class TypePlacement implements TypeLocations {
     private boolean settle(PlacedType placed) {
         Optional<GroupId> log = aliases.logOf(placed.group());
         if (log.isPresent()) {
-            return share(placed, log.get());
+            return share(placed, log.get()) && !mayBeMissing(placed);
         } else if (placed.phase == Phase.MOVING) {
             return offer(placed);
         } else if (placed.phase == Phase.UNCONFIRMED && catalogs.isAbsentFrom(logs().listed(), placed)) {
             placed.phase = Phase.OWN;
         }
-        return placed.phase == Phase.OWN;
+        return placed.phase == Phase.OWN || placed.phase == Phase.SHARED;
+    }
+
+    /**
+     * Returns whether only another node says that the configured log has a type. That node may have kept its data from
+     * before a restore, and then the log must still add the type.
+     */
+    boolean mayBeMissing(PlacedType placed) {
+        GroupId type = placed.group();
+        return aliases.logOf(type)
+                .filter(log -> placed.type.configuredLog().equals(Optional.of(log.value()))
+                        && SliceOwners.firstGroupOf(type).equals(type)
+                        && !placed.isOnLeader
+                        && !logs().hasPart(log, type))
+                .isPresent();
     }
 
     /** Returns whether nothing is left to do until the log adds the part. A log is listed only once it exists. */

@@ -89,6 +89,11 @@ public final class SharedLog {
         return !isRetired(part) && (type == null || type.retainsEvents());
     }
 
+    /** Returns whether this replica has applied the addition of a part, and not its retirement. */
+    public boolean hasPart(String part) {
+        return catalog.find(part) != null;
+    }
+
     public boolean isRetired(String part) {
         return catalog.isRetired(part);
     }

@@ -87,6 +87,12 @@ class SharedLogSimulationTest {
 
     @Tag("thorough")
     @Test
+    void aRestoredLogAddsATypeThatOnlyANodeWithTheFormerDataHas() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_392), "RELEASE: ADD_TYPE", "RESTORE_ON_MAJORITY");
+    }
+
+    @Tag("thorough")
+    @Test
     void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
         assertChoices(
                 ClusterPreset.SHARED_PROGRAMS

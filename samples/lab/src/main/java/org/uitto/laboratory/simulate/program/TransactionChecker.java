@@ -3,6 +3,7 @@ package org.uitto.laboratory.simulate.program;
 import static org.uitto.laboratory.simulate.program.HistoryChecker.require;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -333,7 +334,10 @@ final class TransactionChecker {
                 case STASH_FULL, STEP_STASHED -> program.has(Feature.STASH);
                 case STEP_AFTER_BARRIER ->
                     call.writes.stream().map(write -> write.entityId).distinct().count() < kinds.size();
-                case TOO_LARGE -> program.has(Feature.LARGE_VALUES);
+                // The events of a SEND have all items of the entity, and the size limit applies to all steps together.
+                case TOO_LARGE ->
+                    program.has(Feature.LARGE_VALUES)
+                            || (program.has(Feature.LARGE_STATE) && Collections.frequency(kinds, Kind.SEND) > 1);
                 case OUTDATED_VERSION -> program.mayWriteOlderVersion();
                 case INCOMPLETE_STATE, NOT_SERIALIZABLE -> hasUpdates && program.logsStates();
                 default -> false;

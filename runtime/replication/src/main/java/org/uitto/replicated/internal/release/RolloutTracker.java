@@ -143,12 +143,14 @@ final class RolloutTracker {
 
     /**
      * Both states have all acknowledged values, so the replica serves until it has the copy. A leader cannot install one, so it hands over, but
-     * only to a voter that has the state. Any other would hand back, and each election would cancel a copy.
+     * only to a voter that has the state and can serve as much. Any other would hand back, and each election would cancel a copy.
      */
     private void onLowerOrigin(ReleaseReport report) {
         boolean isLeader = !successors.isEmpty();
+        boolean mayTakeOver =
+                successors.contains(report.from().node()) && report.unreadableCount() <= checks.unservedCount();
         if ((hasRequestedState && report.state().kind() != StateOffer.Kind.OF_SOLE_VOTER)
-                || (isLeader && !successors.contains(report.from().node()))
+                || (isLeader && !mayTakeOver)
                 || !hasUsableState()) {
             return;
         }

@@ -93,6 +93,12 @@ class SharedLogSimulationTest {
 
     @Tag("thorough")
     @Test
+    void aLeaderThatMustCopyAStateDoesNotHandOverToAVoterWithFewerTypes() {
+        assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_069), "RELEASE: ROLLED BACK", "RELEASE: TYPE WITHHELD");
+    }
+
+    @Tag("thorough")
+    @Test
     void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
         assertChoices(
                 ClusterPreset.SHARED_PROGRAMS

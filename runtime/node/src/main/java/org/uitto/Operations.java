@@ -429,12 +429,18 @@ public final class Operations {
                 .thenCompose(own -> own.groups().stream()
                         .filter(replica -> LeadershipEligibility.canLead(replica, name))
                         .findFirst()
-                        .map(replica -> transferLeadership(
-                                        replica.group().group().value(),
-                                        Optional.of(replica.group().node()),
-                                        timeout)
-                                .thenApply(outcome -> true))
+                        .map(replica -> takeLeadership(replica, timeout))
                         .orElseGet(() -> CompletableFuture.completedFuture(false)));
+    }
+
+    private CompletionStage<Boolean> takeLeadership(ReplicaStatus own, Duration timeout) {
+        GroupId group = own.group().group();
+        return LeadershipEligibility.wouldKeep(own, adminClient, search, timeout)
+                .thenCompose(wouldKeep -> wouldKeep
+                        ? transferLeadership(
+                                        group.value(), Optional.of(own.group().node()), timeout)
+                                .thenApply(outcome -> true)
+                        : CompletableFuture.completedFuture(false));
     }
 
     /**

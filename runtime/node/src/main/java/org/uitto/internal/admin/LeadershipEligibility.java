@@ -1,5 +1,9 @@
 package org.uitto.internal.admin;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.uitto.log.GroupId;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
@@ -19,6 +23,27 @@ public final class LeadershipEligibility {
                         || replica.parts().stream()
                                 .anyMatch(part ->
                                         part.group().equals(group) && part.state() == PartStatus.State.RUNNING));
+    }
+
+    /** Returns whether a follower would keep the leadership. It hands that back at once to a leader that runs more types of their shared log. */
+    public static CompletionStage<Boolean> wouldKeep(
+            ReplicaStatus own, AdminClient admin, LeaderSearch search, Duration timeout) {
+        if (suspendedCount(own) == 0) {
+            return CompletableFuture.completedFuture(true);
+        }
+        GroupId group = own.group().group();
+        return search.find(group, timeout)
+                .thenCompose(leader -> leader.map(found -> admin.status(group, found.contact(), false, timeout)
+                                .thenApply(status -> suspendedCount(own)
+                                        <= suspendedCount(status)
+                                                + status.release().unreadableCount()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(false)));
+    }
+
+    private static long suspendedCount(ReplicaStatus replica) {
+        return replica.parts().stream()
+                .filter(part -> part.state() == PartStatus.State.SUSPENDED)
+                .count();
     }
 
     public static boolean canLead(ReplicaStatus replica) {

@@ -99,6 +99,12 @@ class SharedLogSimulationTest {
 
     @Tag("thorough")
     @Test
+    void aNodeWithANewConstraintLeavesTheLeadershipToOneWithMoreTypes() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_594), "RELEASE: REMOVE_TYPE", "PROGRAM: UNIQUE");
+    }
+
+    @Tag("thorough")
+    @Test
     void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
         assertChoices(
                 ClusterPreset.SHARED_PROGRAMS

@@ -3,6 +3,7 @@ package org.uitto.internal.registry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
@@ -60,8 +61,14 @@ public final class LocalReplicas {
 
     /** Returns the history ids of the replicas that have data or may have some; {@link Lineage#NO_ID} for those that do not know theirs. */
     public List<Integer> histories() {
+        return histories(observers.keySet());
+    }
+
+    /** Like {@link #histories()}, without those that were stopped before they had read their log, such as the own group of a shared type. */
+    public List<Integer> histories(Set<GroupId> running) {
         return observers.values().stream()
                 .filter(observer -> observer.mayHaveData)
+                .filter(observer -> observer.hasReadLog || running.contains(observer.summary.group()))
                 .map(observer -> observer.historyId)
                 .toList();
     }
@@ -77,6 +84,7 @@ public final class LocalReplicas {
         private long lastTerm;
         volatile ReplicaSummary summary;
         volatile long recoveredIndex;
+        volatile boolean hasReadLog;
         volatile boolean isHalted;
         volatile boolean mayVote = true;
         volatile boolean mayBeMember = true;
@@ -99,6 +107,7 @@ public final class LocalReplicas {
         public void onStarted(RoleState initial, LogView log) {
             recoveredIndex = log.last().index();
             read(initial, log);
+            hasReadLog = true;
             checkIfEmpty();
         }
 

@@ -286,7 +286,10 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
                 && !hosting.running().isEmpty()
                 && !own.equals(theirs.nodes().get(self))
                 && registering.add(address)) {
-            List<Integer> histories = registry.replicas().histories().stream()
+            List<Integer> histories = registry
+                    .replicas()
+                    .histories(hosting.running().keySet())
+                    .stream()
                     .limit(MAX_HISTORIES)
                     .toList();
             client.update(address, Registry.of(own), histories, RegistryClient.TIMEOUT)

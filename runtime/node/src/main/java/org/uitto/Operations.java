@@ -435,7 +435,7 @@ public final class Operations {
 
     private CompletionStage<Boolean> takeLeadership(ReplicaStatus own, Duration timeout) {
         GroupId group = own.group().group();
-        return LeadershipEligibility.wouldKeep(own, adminClient, search, timeout)
+        return LeadershipEligibility.wouldKeep(own, search, timeout)
                 .thenCompose(wouldKeep -> wouldKeep
                         ? transferLeadership(
                                         group.value(), Optional.of(own.group().node()), timeout)

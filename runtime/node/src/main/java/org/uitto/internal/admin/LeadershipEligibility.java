@@ -26,14 +26,14 @@ public final class LeadershipEligibility {
     }
 
     /** Returns whether a follower would keep the leadership. It hands that back at once to a leader that runs more types of their shared log. */
-    public static CompletionStage<Boolean> wouldKeep(
-            ReplicaStatus own, AdminClient admin, LeaderSearch search, Duration timeout) {
+    public static CompletionStage<Boolean> wouldKeep(ReplicaStatus own, LeaderSearch search, Duration timeout) {
         if (suspendedCount(own) == 0) {
             return CompletableFuture.completedFuture(true);
         }
         GroupId group = own.group().group();
         return search.find(group, timeout)
-                .thenCompose(leader -> leader.map(found -> admin.status(group, found.contact(), false, timeout)
+                .thenCompose(leader -> leader.map(found -> search.adminClient()
+                                .status(group, found.contact(), false, timeout)
                                 .thenApply(status -> suspendedCount(own)
                                         <= suspendedCount(status)
                                                 + status.release().unreadableCount()))

@@ -31,7 +31,7 @@ final class RolloutTracker {
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(2);
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
-    /** In these roles, a status may have the initial members and protocol version 1, with which nobody would be asked. */
+    /** In these roles, a status may have the initial members and protocol version 1, with which no member would be asked. */
     private static final Set<GroupStatus.Role> WITHOUT_LOG =
             Set.of(GroupStatus.Role.RECOVERING, GroupStatus.Role.NEWCOMER, GroupStatus.Role.HALTED);
 

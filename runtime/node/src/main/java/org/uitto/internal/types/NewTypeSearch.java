@@ -124,7 +124,10 @@ final class NewTypeSearch {
             if (!placement.isPending(placed)) {
                 continue;
             } else if (aliases.logOf(placed.group()).isPresent()) {
-                if (isMissing(placed, found)) {
+                if (placed.phase == Phase.SHARED
+                        && placement.mayBeMissing(placed)
+                        && !found.hasData(placed.group())
+                        && obstacleToAdd(placed, found, isComplete).isEmpty()) {
                     ready.add(placed);
                 }
                 continue;
@@ -134,11 +137,7 @@ final class NewTypeSearch {
             }
             placed.phase = Phase.NEW;
             Optional<String> obstacle =
-                    prepare(placed, found, existing).or(() -> found.obstacleToAdd(placed.group(), placed.log()));
-            if (obstacle.isEmpty() && isComplete && !found.isAbsent(placed.group())) {
-                obstacle = Optional.of(
-                        "a node cannot tell whether it has a group of that name. Check the nodes' journals");
-            }
+                    prepare(placed, found, existing).or(() -> obstacleToAdd(placed, found, isComplete));
             if (obstacle.isEmpty() && !catalogs.ensureRead(placed.log(), placed.number)) {
                 obstacle = Optional.of("the leader of the log has not reported its types");
             }
@@ -166,13 +165,14 @@ final class NewTypeSearch {
         }
     }
 
-    /** Returns whether the log lacks a type that this node already runs in it, and may add it. */
-    private boolean isMissing(PlacedType placed, PlacementCensus found) {
-        return placed.phase == Phase.SHARED
-                && placement.mayBeMissing(placed)
-                && found.obstacleToAdd(placed.group(), placed.log()).isEmpty()
-                && !found.hasData(placed.group())
-                && lostFirstGroup(placed).isEmpty();
+    /** Returns why the log must not add a type of which the census shows no data. Only a complete census has read the journals. */
+    private Optional<String> obstacleToAdd(PlacedType placed, PlacementCensus found, boolean isComplete) {
+        return found.obstacleToAdd(placed.group(), placed.log())
+                .or(() -> isComplete && !found.isAbsent(placed.group())
+                        ? Optional.of(
+                                "a node cannot tell whether it has a group of that name. Check the nodes' journals")
+                        : Optional.empty())
+                .or(() -> lostFirstGroup(placed));
     }
 
     /** Takes this node's steps towards running a new type in its log, and returns what they wait for. */

@@ -1,6 +1,5 @@
 package org.uitto.samples;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +22,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityErasure;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.internal.testing.FileSearch;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
@@ -93,7 +92,7 @@ class ErasurePageTest {
             move(node, "ben", "2 Private Road");
 
             assertRuns(node, 1, "\"not-erased\"", "erase", "Customer", "ben", "--json");
-            assertTrue(isInAnyFile("Private"));
+            assertTrue(FileSearch.isInAnyFile(folder, "Private"));
 
             assertRuns(
                     node,
@@ -103,17 +102,17 @@ class ErasurePageTest {
                     "Customer",
                     "ben",
                     "--yes");
-            assertFalse(isInAnyFile("Private"));
-            assertTrue(isInAnyFile("Hidden"));
+            assertFalse(FileSearch.isInAnyFile(folder, "Private"));
+            assertTrue(FileSearch.isInAnyFile(folder, "Hidden"));
 
             move(node, "ben", "3 Secret Street");
             assertRuns(node, 0, "does not cover data that was stored under this id after", "erase", "Customer", "ben");
-            assertTrue(isInAnyFile("Secret"));
+            assertTrue(FileSearch.isInAnyFile(folder, "Secret"));
             assertRuns(node, 0, "is erased from the disks", "erase", "Customer", "ben", "--yes");
-            assertFalse(isInAnyFile("Secret"));
+            assertFalse(FileSearch.isInAnyFile(folder, "Secret"));
 
             assertTrue(eraseAnna(node.system()).toCompletableFuture().join().isComplete());
-            assertFalse(isInAnyFile("Hidden"));
+            assertFalse(FileSearch.isInAnyFile(folder, "Hidden"));
             assertRuns(node, 1, "Did you mean", "erase", "Costumer", "ben");
             assertReportsWhatItFinds(node);
         }
@@ -187,16 +186,5 @@ class ErasurePageTest {
                 .toArray(String[]::new));
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue((run.out() + run.err()).contains(text), run::toString);
-    }
-
-    private boolean isInAnyFile(String text) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (!file.endsWith("lock") && Files.readString(file, ISO_8859_1).contains(text)) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 }

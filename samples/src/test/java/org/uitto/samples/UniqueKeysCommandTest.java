@@ -11,14 +11,12 @@ import static org.uitto.samples.ErasurePageTest.move;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +24,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
+import org.uitto.internal.testing.FileSearch;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.replicated.ReplicationException;
@@ -58,16 +57,9 @@ class UniqueKeysCommandTest {
         return node;
     }
 
-    private boolean isStored(String suffix, String text) throws IOException {
-        try (Stream<Path> paths = Files.walk(folder)) {
-            for (Path path : paths.filter(Files::isRegularFile).toList()) {
-                if (path.toString().endsWith(suffix)
-                        && Files.readString(path, StandardCharsets.ISO_8859_1).contains(text)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    private boolean isStored(String suffix, String text) {
+        return FileSearch.filesWith(folder, text).stream()
+                .anyMatch(file -> file.toString().endsWith(suffix));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package org.uitto.backup;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.backup.BackedUpCluster.to;
@@ -11,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Counter;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
+import org.uitto.internal.testing.FileSearch;
 
 /** Real nodes check that they see the restore points of their cluster. */
 @Tag("thorough")
@@ -37,17 +36,8 @@ class SharedLocationTest {
 
     /** A node learns of a point some time after the holder has made it, and the status does not show when. */
     private static void awaitRemembered(BackedUpCluster cluster, String node, Path location) {
-        waitAtMost(BackedUpCluster.TIMEOUT).ignoreExceptions().until(() -> {
-            try (Stream<Path> files = Files.walk(cluster.dataOf(node).resolve("journal"))) {
-                for (Path segment : files.filter(file -> file.toString().endsWith(".segment"))
-                        .toList()) {
-                    if (Files.readString(segment, ISO_8859_1).contains(location.toString())) {
-                        return true;
-                    }
-                }
-                return false;
-            }
-        });
+        waitAtMost(BackedUpCluster.TIMEOUT)
+                .until(() -> FileSearch.isInAnyFile(cluster.dataOf(node).resolve("journal"), location.toString()));
     }
 
     @Test

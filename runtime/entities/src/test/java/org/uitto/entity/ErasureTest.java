@@ -1,6 +1,5 @@
 package org.uitto.entity;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,12 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +20,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -51,6 +45,7 @@ import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
+import org.uitto.internal.testing.FileSearch;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
@@ -162,22 +157,8 @@ class ErasureTest {
     }
 
     /** Returns the files with the marker, relative to the folder of all nodes. */
-    private List<Path> filesWithSecret() throws IOException {
-        List<Path> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                try {
-                    // Closing a lock file would release the lock of this process.
-                    if (!file.endsWith("lock")
-                            && Files.readString(file, ISO_8859_1).contains(MARKER)) {
-                        found.add(folder.relativize(file));
-                    }
-                } catch (NoSuchFileException e) {
-                    return filesWithSecret(); // The journal has renamed it.
-                }
-            }
-        }
-        return found;
+    private List<Path> filesWithSecret() {
+        return FileSearch.filesWith(folder, MARKER);
     }
 
     @ParameterizedTest

@@ -10,10 +10,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.ref.Reference;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,6 +77,7 @@ import org.uitto.entity.transactions.Transactions;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
+import org.uitto.internal.testing.FileSearch;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.NodeId;
@@ -605,7 +603,7 @@ abstract class MoveScenarios {
                 .<Integer>ask(replyTo -> new Forward("Hy5Gt8Wm2Bn", replyTo), TIMEOUT));
         awaitItems(system, BOX, "carl", List.of("Hy5Gt8Wm2Bn"));
         join(move(system, BOX, "main"));
-        assertTrue(contains(disk, "Qz7Xw9Kv3J"));
+        assertTrue(FileSearch.isInAnyFile(disk, "Qz7Xw9Kv3J"));
         EntityErasure erasure = EntityErasure.of(system);
 
         for (var entity : List.of(Map.entry(BOX, "anna"), Map.entry(BOX, "carl"), Map.entry(SINK, "carl"))) {
@@ -617,20 +615,7 @@ abstract class MoveScenarios {
         assertEquals(List.of(), itemsIn(events(system, EventOffset.NONE), "anna"));
         assertEquals(List.of("kept"), itemsIn(events(system, EventOffset.NONE), "bert"));
         stop("a");
-        assertFalse(contains(disk, "Qz7Xw9Kv3J") || contains(disk, "Hy5Gt8Wm2B"));
-    }
-
-    private static boolean contains(Path folder, String text) {
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path file : all.filter(Files::isRegularFile).toList()) {
-                if (new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).contains(text)) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        assertFalse(FileSearch.isInAnyFile(disk, "Qz7Xw9Kv3J") || FileSearch.isInAnyFile(disk, "Hy5Gt8Wm2B"));
     }
 
     @Test
@@ -783,7 +768,7 @@ abstract class MoveScenarios {
         join(Raft.get(without).operations().retire(BOX.group(), TIMEOUT));
 
         stop("a");
-        assertFalse(contains(folder, "Qz7Xw9Kv3J"));
+        assertFalse(FileSearch.isInAnyFile(folder, "Qz7Xw9Kv3J"));
 
         ActorSystem<Void> again = start("a", "uitto.entities.shared-log = none");
         join(add(again, "anna", "new"));

@@ -3,13 +3,9 @@ package org.uitto.rocksdb.internal;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,6 +28,7 @@ import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
+import org.uitto.internal.testing.FileSearch;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.GroupId;
@@ -273,27 +270,7 @@ final class NotebookCluster implements AutoCloseable {
 
     /** Returns the files below {@code root} that contain {@code text}, of which Kryo changes the last character. */
     static List<Path> filesWith(Path root, String text) {
-        return Waiting.waitAtMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(
-                        () -> { // A node may rename a file during the search.
-                            List<Path> found = new ArrayList<>();
-                            try (Stream<Path> files = Files.walk(root)) {
-                                for (Path file :
-                                        files.filter(Files::isRegularFile).toList()) {
-                                    // Closing a lock file would release the lock of this process.
-                                    if (!file.toString()
-                                                    .toLowerCase(Locale.ROOT)
-                                                    .endsWith("lock")
-                                            && Files.readString(file, StandardCharsets.ISO_8859_1)
-                                                    .contains(text.substring(0, text.length() - 1))) {
-                                        found.add(root.relativize(file));
-                                    }
-                                }
-                            }
-                            return found;
-                        },
-                        found -> true);
+        return FileSearch.filesWith(root, text.substring(0, text.length() - 1));
     }
 
     void stop(String node) {

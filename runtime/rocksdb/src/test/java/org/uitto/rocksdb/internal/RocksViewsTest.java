@@ -1,6 +1,5 @@
 package org.uitto.rocksdb.internal;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,9 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -41,6 +37,7 @@ import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
+import org.uitto.internal.testing.FileSearch;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.CommandHandler;
@@ -154,7 +151,7 @@ class RocksViewsTest {
             erased.forEach(id -> rename(id, id + name));
             snapshot();
         }
-        waitAtMost(TIMEOUT).ignoreExceptions().until(() -> isStored("former.SECRET"));
+        waitAtMost(TIMEOUT).ignoreExceptions().until(() -> FileSearch.isInAnyFile(folder, "former.SECRET"));
 
         join(EntitySplitting.of(node()).split(KEY, Math.max(KEY.sliceOf("a"), KEY.sliceOf("z")), TIMEOUT));
         for (String id : erased) {
@@ -163,7 +160,9 @@ class RocksViewsTest {
                     .isComplete());
         }
 
-        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertFalse(isStored("SECRET")));
+        waitAtMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertFalse(FileSearch.isInAnyFile(folder, "SECRET")));
         assertEquals(ids, idsIn(sharding.query(BY_NAME)));
         Collections.reverse(ids);
         assertEquals(ids, idsIn(sharding.query(BY_NAME).descending()));
@@ -270,23 +269,9 @@ class RocksViewsTest {
         assertEquals(501, join(query.count(TIMEOUT)));
         assertEquals(List.of(500L, 499L), join(query.descending().distinct(2, TIMEOUT)));
         waitAtMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> isStored(file -> file.contains("fan 500;") && !file.contains("fan 7;")));
-    }
-
-    private boolean isStored(String text) throws IOException {
-        return isStored(file -> file.contains(text));
-    }
-
-    private boolean isStored(Predicate<String> contents) throws IOException {
-        try (Stream<Path> paths = Files.walk(folder)) {
-            for (Path path : paths.filter(Files::isRegularFile).toList()) {
-                if (contents.test(Files.readString(path, ISO_8859_1))) {
-                    return true;
-                }
-            }
-        }
-        return false;
+                .until(() -> !FileSearch.filesMatching(
+                                folder, file -> file.contains("fan 500;") && !file.contains("fan 7;"))
+                        .isEmpty());
     }
 
     private List<String> idsIn(ViewQuery<?> query) {

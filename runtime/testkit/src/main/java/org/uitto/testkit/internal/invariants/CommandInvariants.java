@@ -180,6 +180,11 @@ public final class CommandInvariants {
         return decision.withSteps(steps);
     }
 
+    /** Called when an erasure is committed. Snapshots then omit the replies of the commands that were handled before. */
+    public void onErasure() {
+        open.stream().filter(sent -> !sent.calls.isEmpty()).forEach(sent -> sent.precedesErasure = true);
+    }
+
     /** Returns false if the command with this reply-to reference is known to have produced no events so far. */
     public boolean mayHavePersisted(ActorRef<?> replyTo) {
         TrackedCommand sent = byReplyTo.get(replyTo);
@@ -285,6 +290,7 @@ public final class CommandInvariants {
         long progressAtNanos;
         boolean hasReplyTo;
         boolean hasReply;
+        boolean precedesErasure;
         Optional<TrackedCommand> overtakenBy = Optional.empty();
 
         TrackedCommand(SimulatedNode sender, boolean isTell) {
@@ -393,7 +399,8 @@ public final class CommandInvariants {
                 require(
                         isOlderThan(giveUpAfter, sender.id())
                                 || code == ErrorCode.SESSION_EXPIRED
-                                || code == ErrorCode.NOT_SERIALIZABLE,
+                                || code == ErrorCode.NOT_SERIALIZABLE
+                                || (precedesErasure && failure.toString().contains("was lost and is not stored")),
                         "A command failed without a cause",
                         this,
                         failure);

@@ -31,6 +31,7 @@ import org.uitto.laboratory.simulate.cluster.ClusterSetup;
 import org.uitto.laboratory.simulate.cluster.CommittedGroup;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
+import org.uitto.laboratory.simulate.cluster.SplitInvariants;
 import org.uitto.laboratory.simulate.cluster.Workload;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -117,6 +118,8 @@ public final class ChainWorkload implements Workload {
             entities.put(event.entityId(), committed.onCommitted(event.entityId(), happened.event(Event.class)));
         } else if (event instanceof EntityEvent.Deleted) {
             entities.remove(event.entityId());
+        } else if (SplitInvariants.isErasure(event)) {
+            order.onErasure();
         }
         replicasOf(group).expect(group.index(), entities);
     }

@@ -128,7 +128,7 @@ public final class SplitInvariants {
     }
 
     /** Former owners record an erasure too. It changes no entity. */
-    private static boolean isErasure(EntityEvent event) {
+    public static boolean isErasure(EntityEvent event) {
         return event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased;
     }
 

@@ -53,6 +53,12 @@ class SplitSimulationTest {
         assertTrue(seen.containsAll(Set.of("CUT: FAILING_STORE", "OUTCOME: DONE")), seen::toString);
     }
 
+    @Tag("thorough")
+    @Test
+    void aCommandInFlightMayLoseItsReplyToAnErasure() {
+        assertTrue(run(207_714_942, 207_714_942).contains("MOVED: ERASURE"));
+    }
+
     private static long rebuiltCount(long firstSeed, long lastSeed) {
         return LongStream.rangeClosed(firstSeed, lastSeed)
                 .map(Seeds::at)

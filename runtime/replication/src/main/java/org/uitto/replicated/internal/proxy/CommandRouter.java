@@ -28,7 +28,6 @@ import org.uitto.concurrent.internal.ReplicaScheduler;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.TransactionScope;
-import org.uitto.text.internal.Durations;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -40,7 +39,7 @@ public final class CommandRouter {
     private static final Duration REFRESH_RETRY_DELAY = Duration.ofMillis(200);
 
     /**
-     * A buffered message and its arrival time.
+     * A buffered message, and the start of its timeout.
      *
      * @param refusedBy the proxy that has returned it; null if it was never sent
      */
@@ -71,6 +70,7 @@ public final class CommandRouter {
     private int drainCount;
     private long releaseCount;
     private boolean isRefreshing;
+    private boolean isRetryScheduled;
     private boolean isTimeoutScheduled;
 
     /**
@@ -161,15 +161,16 @@ public final class CommandRouter {
 
     private void drain(List<ActorRef<Object>> proxies) {
         drainCount += proxies.size();
-        proxies.forEach(proxy -> proxy.tell(new MovedCommands.Drain(messages -> onDrained(proxy, messages))));
+        proxies.forEach(proxy -> proxy.tell(new MovedCommands.Drain(commands -> onDrained(proxy, commands))));
     }
 
-    private synchronized void onDrained(ActorRef<Object> proxy, List<Object> messages) {
+    private synchronized void onDrained(ActorRef<Object> proxy, List<MovedCommands.Refused> commands) {
         long nowNanos = clockNanos.getAsLong();
-        messages.forEach(message -> refused.add(new Held(message, nowNanos, proxy)));
+        commands.forEach(each -> refused.add(new Held(each.message(), nowNanos - each.waitedNanos(), proxy)));
         if (--drainCount == 0) {
             release(requireNonNull(routes).released());
         }
+        scheduleRetry();
     }
 
     /** Sends the buffered commands, except those that would return to the proxy that has refused them. */
@@ -188,7 +189,12 @@ public final class CommandRouter {
         }
         outer.enter();
         routes = next; // Set last, so that a sender that sees it cannot overtake buffered messages.
-        if (!refused.isEmpty()) {
+    }
+
+    /** The retries continue during a refresh, which may take longer than the rest of a command's timeout. */
+    private void scheduleRetry() {
+        if (!refused.isEmpty() && !isRetryScheduled) {
+            isRetryScheduled = true;
             ActorRef<Object> proxy = requireNonNull(refused.element().refusedBy());
             ReplicaScheduler.scheduleOnce(system, REFRESH_RETRY_DELAY, () -> retryRefused(proxy));
         }
@@ -197,18 +203,22 @@ public final class CommandRouter {
     private void retryRefused(ActorRef<Object> proxy) {
         List<Object> expired;
         List<Object> excess = new ArrayList<>();
+        boolean isRefreshDue;
         synchronized (this) {
+            isRefreshDue = !isRefreshing && drainCount == 0;
             expired = takeExpired(refused);
             while (refused.size() > maxHeld) { // A move refuses commands for as long as it copies.
                 excess.add(refused.removeLast().message());
             }
+            isRetryScheduled = false;
+            scheduleRetry();
         }
         failAsOverloaded(excess);
-        ReplicationException reason = new ReplicationException.NotLeader("The entity has moved to another group, but "
-                + name + " did not report which within " + Durations.format(timeout)
-                + " (uitto.proxy.give-up-after). A move of its type may still be copying the entities");
+        ReplicationException reason = MovedCommands.timedOut(name, timeout);
         expired.forEach(message -> SendFailure.failed(message, reason, undelivered));
-        onMoved(proxy);
+        if (isRefreshDue) {
+            onMoved(proxy);
+        }
     }
 
     private void onMoved(ActorRef<Object> proxy) {
@@ -297,9 +307,7 @@ public final class CommandRouter {
 
     private List<Object> takeExpired(Deque<Held> queue) {
         List<Object> expired = new ArrayList<>();
-        while (!queue.isEmpty() && remainingNanos(queue.element()) <= 0) {
-            expired.add(queue.remove().message());
-        }
+        queue.removeIf(each -> remainingNanos(each) <= 0 && expired.add(each.message()));
         return expired;
     }
 

@@ -88,6 +88,11 @@ final class FailureReporter {
                                         + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
     }
 
+    void failMoved(PendingCommand command) {
+        command.replyHandler()
+                .failed(MovedCommands.timedOut(setup.group(), setup.settings().giveUpAfter()));
+    }
+
     void failTimedOutRead(PendingCommand read) {
         read.replyHandler()
                 .failed(new ReplicationException.NotLeader("No replica of " + setup.group() + " served the read within "

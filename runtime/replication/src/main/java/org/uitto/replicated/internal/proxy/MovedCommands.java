@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.proxy;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,9 +14,12 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.text.internal.Durations;
 
 /**
  * Collects the commands that a proxy's group has refused because of a split, until the {@link CommandRouter} takes them
@@ -36,9 +40,16 @@ final class MovedCommands {
     /**
      * Waits until no earlier command is pending.
      *
-     * @param onDrained receives those of them that were refused, in order, as messages for another proxy
+     * @param onDrained receives those of them that were refused, in order
      */
-    record Drain(Consumer<List<Object>> onDrained) implements Request {}
+    record Drain(Consumer<List<Refused>> onDrained) implements Request {}
+
+    /**
+     * A refused command, as a message for another proxy.
+     *
+     * @param waitedNanos the part of its timeout that has passed
+     */
+    record Refused(Object message, long waitedNanos) {}
 
     /** Reports that a restore has undone the split that created the group, so another group may get its name. */
     record Undone() implements Request {}
@@ -49,6 +60,7 @@ final class MovedCommands {
     private record Draining(Set<PendingCommand> earlier, Drain request) {}
 
     private final CommandQueue queue;
+    private final LongSupplier clockNanos;
     private final List<PendingCommand> refused = new ArrayList<>();
     private final Queue<Draining> drains = new ArrayDeque<>();
 
@@ -57,8 +69,16 @@ final class MovedCommands {
 
     private final Set<Subscribe> unreported = new LinkedHashSet<>();
 
-    MovedCommands(CommandQueue queue) {
+    MovedCommands(CommandQueue queue, LongSupplier clockNanos) {
         this.queue = queue;
+        this.clockNanos = clockNanos;
+    }
+
+    /** Returns the failure of a refused command whose new group was not found in time. */
+    static ReplicationException timedOut(String group, Duration timeout) {
+        return new ReplicationException.NotLeader("The entity has moved to another group, but " + group
+                + " did not report which within " + Durations.format(timeout)
+                + " (uitto.proxy.give-up-after). A move of its type may still be copying the entities");
     }
 
     private static String partOf(PendingCommand command) {
@@ -100,14 +120,31 @@ final class MovedCommands {
         }
         while (!drains.isEmpty() && Collections.disjoint(drains.element().earlier(), queue.pending())) {
             Draining done = drains.remove();
-            List<Object> messages = refused.stream()
+            List<Refused> messages = refused.stream()
                     .filter(done.earlier()::contains)
                     .sorted(Comparator.comparingLong(PendingCommand::number))
-                    .map(command -> command.replyHandler().redirect(InPart.unwrap(command.command())))
+                    .map(command -> new Refused(
+                            command.replyHandler().redirect(InPart.unwrap(command.command())), waitedNanos(command)))
                     .toList();
             refused.removeIf(done.earlier()::contains);
             done.request().onDrained().accept(messages);
         }
+    }
+
+    /** A tell has no caller with a deadline, so its timeout starts in the router. */
+    private long waitedNanos(PendingCommand command) {
+        return command.replyHandler().isAwaited() ? clockNanos.getAsLong() - command.acceptedAtNanos() : 0;
+    }
+
+    boolean isIdle() {
+        return refused.isEmpty();
+    }
+
+    /** Removes and returns the refused commands that the router has not taken back within {@code timeout}. */
+    List<PendingCommand> takeTimedOut(Duration timeout) {
+        List<PendingCommand> timedOut = new ArrayList<>();
+        refused.removeIf(command -> waitedNanos(command) >= timeout.toNanos() && timedOut.add(command));
+        return timedOut;
     }
 
     /** Returns the request of the router of a group that has turned out to be a part. */

@@ -104,7 +104,7 @@ public final class Proxy extends AbstractBehavior<Object> {
         ActorRef<Object> self = context.getSelf();
         this.throttle = new BatchThrottle(setup.limits().window(), setup.clock(), () -> self.tell(Flush.INSTANCE));
         this.commands = new CommandQueue(setup.group(), settings, packer, returnAddress, messages, throttle);
-        this.moved = new MovedCommands(commands);
+        this.moved = new MovedCommands(commands, this::now);
         this.reads = new ReadQueue(
                 setup.locator(),
                 settings,
@@ -465,6 +465,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private Behavior<Object> onTick() {
         ticking = false;
         long now = now();
+        moved.takeTimedOut(settings.giveUpAfter()).forEach(failures::failMoved);
         commands.takeTimedOut(now).forEach(failures::failTimedOut);
         throttle.check(commands.waitingCount() > 0);
         if (commands.resendOverdue(now)) {
@@ -493,7 +494,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     /** Schedules the next tick, but only while commands or reads are pending. */
     private void scheduleTick() {
-        if (!ticking && (!commands.isIdle() || !reads.isIdle())) {
+        if (!ticking && (!commands.isIdle() || !reads.isIdle() || !moved.isIdle())) {
             ticking = true;
             long waitNanos = Math.max(settings.shortestWait().toNanos(), leaders.idleNanos(now()));
             timers.startSingleTimer(Tick.INSTANCE, Duration.ofNanos(waitNanos));

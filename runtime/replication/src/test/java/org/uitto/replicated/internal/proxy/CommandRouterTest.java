@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -64,6 +68,38 @@ class CommandRouterTest {
         assertInstanceOf(ReplicationException.NotLeader.class, failure.getCause());
         assertTrue(System.nanoTime() - beganNanos >= Duration.ofSeconds(3).toNanos());
         assertFalse(router.fail(noLeader));
+    }
+
+    @Test
+    void aRefusedCommandKeepsItsDeadlineWhileARefreshHangs() {
+        AtomicLong nowNanos = new AtomicLong();
+        BlockingQueue<CompletableFuture<Object>> refreshes = new LinkedBlockingQueue<>();
+        CommandRouter router = new CommandRouter(KIT.system(), "split", nowNanos::get, () -> {}, () -> {
+            CompletableFuture<Object> refresh = new CompletableFuture<>();
+            refreshes.add(refresh);
+            return refresh;
+        });
+        TestProbe<Object> proxy = KIT.createTestProbe();
+        router.open(List.of(proxy.getRef()), command -> 0);
+        router.reroute(List.of(proxy.getRef()));
+        Runnable onMoved =
+                proxy.expectMessageClass(MovedCommands.Subscribe.class).onMoved();
+        CompletableFuture<String> reply = ask(router, "first");
+        Question refused = proxy.expectMessageClass(Question.class);
+
+        onMoved.run();
+        refreshes.remove().complete("unchanged");
+        proxy.expectMessageClass(MovedCommands.Drain.class)
+                .onDrained()
+                .accept(List.of(
+                        new MovedCommands.Refused(refused, Duration.ofSeconds(2).toNanos())));
+        waitAtMost(TIMEOUT).until(() -> !refreshes.isEmpty());
+        assertFalse(reply.isDone());
+        nowNanos.set(Duration.ofSeconds(1).toNanos());
+
+        CompletionException failure = assertThrows(CompletionException.class, reply::join);
+        assertInstanceOf(ReplicationException.NotLeader.class, failure.getCause());
+        assertEquals(1, refreshes.size());
     }
 
     @Test

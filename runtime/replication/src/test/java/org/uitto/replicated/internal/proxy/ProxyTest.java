@@ -30,6 +30,7 @@ import org.uitto.replicated.ReplicationException.Overloaded;
 import org.uitto.replicated.ReplicationException.Rejected;
 import org.uitto.replicated.ReplicationException.UnknownOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Done;
@@ -37,6 +38,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReplyLost;
 import org.uitto.replicated.internal.protocol.ProxyInput.SessionUnknown;
+import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
@@ -403,6 +405,21 @@ class ProxyTest {
         assertTrue(notLeader.isWithoutEffect());
         harness.announceLeader(1, "x");
         harness.assertNothingSentTo("x");
+    }
+
+    @Test
+    void anAskThatASplitHasRefusedTimesOutWhileItWaitsForTheRouter() {
+        harness.proxy.tell(new MovedCommands.Subscribe(command -> true, () -> {}));
+        harness.announceLeader(1, "x");
+        CompletableFuture<String> reply = harness.say("one");
+        CommandBatch sent = harness.batchAt("x");
+        harness.answer(new Rejection(ErrorCode.SLICES_MOVED, "Moved").toResult(first(sent), CommandResult.ANY_ATTEMPT));
+
+        harness.advance(Duration.ofSeconds(19));
+        assertFalse(reply.isDone());
+        harness.advance(Duration.ofSeconds(2));
+
+        assertTrue(failure(NotLeader.class, reply).toString().contains("has moved to another group"));
     }
 
     @Test

@@ -25,12 +25,20 @@ final class ReleaseReadiness {
     static Optional<String> obstacle(ReplicaStatus own, List<ReplicaStatus> peers) {
         List<ReplicaStatus> checked =
                 peers.stream().filter(peer -> !peer.release().isChecking()).toList();
+        if (checked.isEmpty()) {
+            // A node that has been ready once is not compared again.
+            return peers.stream()
+                    .filter(peer -> servesMore(peer, own))
+                    .findFirst()
+                    .map(peer -> "its release cannot read some data, and node "
+                            + peer.group().node() + " is still checking whether it can.");
+        }
         return checked.stream()
                 .filter(peer -> servesMore(peer, own))
                 .findFirst()
                 .map(peer -> describe(own, peer))
                 .or(() -> Optional.of("it is still checking whether its release can read the stored data.")
-                        .filter(reason -> own.release().isChecking() && !checked.isEmpty()));
+                        .filter(reason -> own.release().isChecking()));
     }
 
     /** Returns whether a replica has halted on data that its release cannot use, or only replicates it. */

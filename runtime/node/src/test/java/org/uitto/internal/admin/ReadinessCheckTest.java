@@ -25,8 +25,10 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.node.internal.Remoting;
 import org.uitto.replicated.PartStatus;
+import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
@@ -104,7 +106,9 @@ class ReadinessCheckTest {
                 isLeader ? List.of(peer) : List.of(),
                 Optional.empty(),
                 kind == Kind.QUIESCENT_FOLLOWER,
-                Optional.empty());
+                Optional.empty(),
+                ProtocolVersion.PRESENT,
+                false);
         return new ReplicaStatus(group, appliedIndex, false, 0, "");
     }
 
@@ -215,6 +219,40 @@ class ReadinessCheckTest {
                 List.of("g: view by-city (version 2) of Shop is being built: 40 %."),
                 reasonsWithViews(own, new ViewStatus("Shop", "by-city", 1, 100, Optional.empty())));
         assertEquals(List.of(), reasonsWithViews(own, new ViewStatus("User", "by-city", 2, 100, Optional.empty())));
+    }
+
+    private static ReplicaStatus withRelease(Kind kind, boolean isChecking, long unreadableCount) {
+        ReplicaStatus plain = status(kind, LAST, LAST, LAST);
+        return new ReplicaStatus(
+                plain.group(),
+                LAST,
+                false,
+                0,
+                "",
+                plain.failedEntities(),
+                Optional.empty(),
+                plain.oldVersions(),
+                List.of(),
+                new ReleaseStatus(isChecking, unreadableCount, false, List.of()));
+    }
+
+    private static List<String> reasonsBesideACheckingLeader(boolean isChecking, long ownCount, long leaderCount) {
+        return reasons(
+                withRelease(Kind.FOLLOWER, isChecking, ownCount),
+                LAST,
+                new AtomicInteger(),
+                withRelease(Kind.LEADER, true, leaderCount));
+    }
+
+    @Test
+    void aNodeWithUnreadableDataWaitsUntilAPeerThatChecksHasFoundAsMuch() {
+        for (boolean isChecking : List.of(false, true)) {
+            assertEquals(
+                    List.of("g: its release cannot read some data, and node a is still checking whether it can."),
+                    reasonsBesideACheckingLeader(isChecking, 1, 0));
+            assertEquals(List.of(), reasonsBesideACheckingLeader(isChecking, 1, 1));
+            assertEquals(List.of(), reasonsBesideACheckingLeader(isChecking, 0, 0));
+        }
     }
 
     @Test

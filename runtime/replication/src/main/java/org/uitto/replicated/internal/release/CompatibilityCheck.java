@@ -149,9 +149,12 @@ final class CompatibilityCheck {
                 .toList();
     }
 
+    /** The check in each new term does not count. The restart of a leader causes it on all the peers that its readiness depends on. */
     ReleaseStatus status() {
         return new ReleaseStatus(
-                isChecking() || checks.constraints().isChecking(),
+                checks.applied.storeVersions().isChecking()
+                        || checks.versions.isCheckingCommandsFirst()
+                        || checks.constraints().isChecking(),
                 unserved().count(),
                 skipsData(),
                 Stream.concat(incompatibilities().stream(), restrictions().errors().stream())

@@ -238,6 +238,11 @@ final class OldVersionTracker implements VersionObserver {
         return isCheckingCommands;
     }
 
+    /** Returns whether these have not been checked since the replica has loaded its state. */
+    boolean isCheckingCommandsFirst() {
+        return isCheckingCommands && finished == null;
+    }
+
     /**
      * Returns what is known, and starts the checks that are due.
      *

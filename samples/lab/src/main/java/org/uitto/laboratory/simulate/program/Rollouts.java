@@ -354,11 +354,11 @@ final class Rollouts {
         for (int probe = 1; probe <= 8; probe++) {
             cluster.clients().burstSoon(1);
             cluster.world().runFor(Duration.ofMillis(100L * probe));
-            cluster.require(
-                    !commands.reasonsNotReady(canary).isEmpty(),
-                    "A release that cannot read an entity is ready",
-                    canary,
-                    faulty);
+            List<String> reasons = commands.reasonsNotReady(canary);
+            cluster.require(!reasons.isEmpty(), "A release that cannot read an entity is ready", canary, faulty);
+            if (reasons.toString().contains("is still checking whether it can")) {
+                cluster.count("RELEASE: CANARY AWAITS PEERS");
+            }
         }
         types.checkService();
         deploy(current(), List.of(canary));

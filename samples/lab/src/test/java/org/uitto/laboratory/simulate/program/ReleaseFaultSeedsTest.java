@@ -1,5 +1,6 @@
 package org.uitto.laboratory.simulate.program;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.laboratory.simulate.program.ProgramReleasesTest.runReleases;
 
@@ -26,6 +27,21 @@ class ReleaseFaultSeedsTest {
     void theSnapshotOfAMigrationIsRepeatedIfAPeerWasReadingItsSlot() {
         assertTrue(runReleases(1_000_172, 1_000_172)
                 .containsAll(Set.of("NO_SPLIT: MEMBERS_OF_PARENT", "RELEASE: REMOVE_MIGRATION")));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aCommandThatASplitHasRefusedFailsInTimeAlthoughAllNodesCrash() {
+        assertTrue(runReleases(207_714_911, 207_714_911).contains("CUT: CRASH_OF_ALL"));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aFaultyCanaryThatHasLedStaysUnreadyWhileItsPeersCheckTheNewTerm() {
+        Set<String> choices = ProgramSimulationTest.run(207_714_976, 207_714_976);
+
+        assertTrue(choices.contains("RELEASE: BUG"));
+        assertFalse(choices.contains("RELEASE: CANARY AWAITS PEERS"));
     }
 
     @Tag("thorough")

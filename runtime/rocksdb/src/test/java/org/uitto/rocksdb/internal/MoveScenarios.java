@@ -634,8 +634,10 @@ abstract class MoveScenarios {
 
         start("c", "");
         Waiting.waitAtMost(TIMEOUT)
-                .until(() -> join(Raft.get(system("c")).operations().readiness(TIMEOUT))
-                        .isReady());
+                .untilAsserted(() -> assertEquals(
+                        List.of(),
+                        join(Raft.get(system("c")).operations().readiness(TIMEOUT))
+                                .obstacles()));
         join(move(system, BOX, "main"));
         assertEquals(List.of("1", "2"), items(system, BOX, "anna"));
         assertRefused("uitto move Box --to own", EntitySplitting.of(system).split(BOX, 512, TIMEOUT));

@@ -187,6 +187,11 @@ class ReadinessCheckTest {
     }
 
     private static ReplicaStatus ofLog(Kind kind, List<ViewStatus> views, List<PartStatus> parts) {
+        return status(kind, views, ReleaseStatus.COMPATIBLE, parts);
+    }
+
+    private static ReplicaStatus status(
+            Kind kind, List<ViewStatus> views, ReleaseStatus release, List<PartStatus> parts) {
         ReplicaStatus plain = status(kind, LAST, LAST, LAST);
         return new ReplicaStatus(
                 plain.group(),
@@ -198,7 +203,7 @@ class ReadinessCheckTest {
                 Optional.empty(),
                 plain.oldVersions(),
                 views,
-                plain.release(),
+                release,
                 parts);
     }
 
@@ -222,18 +227,7 @@ class ReadinessCheckTest {
     }
 
     private static ReplicaStatus withRelease(Kind kind, boolean isChecking, long unreadableCount) {
-        ReplicaStatus plain = status(kind, LAST, LAST, LAST);
-        return new ReplicaStatus(
-                plain.group(),
-                LAST,
-                false,
-                0,
-                "",
-                plain.failedEntities(),
-                Optional.empty(),
-                plain.oldVersions(),
-                List.of(),
-                new ReleaseStatus(isChecking, unreadableCount, false, List.of()));
+        return status(kind, List.of(), new ReleaseStatus(isChecking, unreadableCount, false, List.of()), List.of());
     }
 
     private static List<String> reasonsBesideACheckingLeader(boolean isChecking, long ownCount, long leaderCount) {

@@ -637,7 +637,7 @@ abstract class MoveScenarios {
                 .untilAsserted(() -> assertEquals(
                         List.of(),
                         join(Raft.get(system("c")).operations().readiness(TIMEOUT))
-                                .obstacles()));
+                                .reasons()));
         join(move(system, BOX, "main"));
         assertEquals(List.of("1", "2"), items(system, BOX, "anna"));
         assertRefused("uitto move Box --to own", EntitySplitting.of(system).split(BOX, 512, TIMEOUT));

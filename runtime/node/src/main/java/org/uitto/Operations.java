@@ -283,7 +283,11 @@ public final class Operations {
      * @param timeout the timeout for each group
      */
     public CompletionStage<NodeStatus> statuses(Duration timeout) {
-        return adminClient.local(hosting.listed(), timeout).thenApply(Operations::nodeStatus);
+        return localReplicas(timeout).thenApply(Operations::nodeStatus);
+    }
+
+    private CompletionStage<NodeReplicas> localReplicas(Duration timeout) {
+        return adminClient.local(hosting.listed().keySet(), hosting.running(), timeout);
     }
 
     /**
@@ -337,8 +341,7 @@ public final class Operations {
                 settings.repair().isEnabled(),
                 !hasBeenReady.get(),
                 timeout);
-        return adminClient
-                .local(hosting.listed(), timeout)
+        return localReplicas(timeout)
                 .thenCompose(check::of)
                 .thenApply(reasons -> Stream.concat(
                                 Stream.concat(

@@ -2,9 +2,7 @@ package org.uitto.internal.admin;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -21,6 +20,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
+import org.jspecify.annotations.Nullable;
 import org.uitto.access.Connections;
 import org.uitto.backup.internal.RepeatedAsk;
 import org.uitto.concurrent.internal.CompletionStageConverter;
@@ -157,11 +157,13 @@ public final class AdminClient implements NodeRequests {
      */
     public <Reply> CompletionStage<Reply> query(
             String path, Class<Reply> reply, Function<ActorRef<Reply>, ?> request, Duration timeout) {
-        Duration interval = Collections.max(List.of(MIN_RESEND_INTERVAL, timeout.dividedBy(MAX_RESENDS)));
         ActorSelection to = remoting.select(path);
-        return timeout.compareTo(interval) <= 0
-                ? ask(to, reply, request, timeout)
-                : RepeatedAsk.ask(system, interval, () -> ask(to, reply, request, timeout));
+        return repeated(timeout, () -> ask(to, reply, request, timeout));
+    }
+
+    private <Reply> CompletionStage<Reply> repeated(Duration timeout, Supplier<CompletionStage<Reply>> request) {
+        Duration interval = Collections.max(List.of(MIN_RESEND_INTERVAL, timeout.dividedBy(MAX_RESENDS)));
+        return timeout.compareTo(interval) <= 0 ? request.get() : RepeatedAsk.ask(system, interval, request);
     }
 
     @Override
@@ -274,28 +276,34 @@ public final class AdminClient implements NodeRequests {
                 });
     }
 
-    /** Requests the status of the given local replicas. */
-    public CompletionStage<NodeReplicas> local(Map<GroupId, ActorRef<ReplicaInput>> replicas, Duration timeout) {
-        Map<GroupId, ActorRef<ReplicaInput>> present =
-                new LinkedHashMap<>(replicas); // Copying into a TreeMap fails if groups are removed concurrently.
-        return collected(
-                present.keySet(),
-                group -> CompletionStageConverter.of(
-                        system,
-                        AskPattern.ask(
-                                present.get(group),
-                                reply -> new GetReplicaStatus(reply, false),
-                                timeout,
-                                system.scheduler())));
+    /**
+     * Requests the status of local replicas. A replica that stops loses its requests. Its successor then replies, or the result omits its group.
+     *
+     * @param running a live view of this node's replicas
+     */
+    public CompletionStage<NodeReplicas> local(
+            Set<GroupId> groups, Map<GroupId, ActorRef<ReplicaInput>> running, Duration timeout) {
+        List<GroupId> asked = List.copyOf(groups);
+        return StageResults.successful(
+                        asked, group -> repeated(timeout, () -> localStatus(running.get(group), timeout)))
+                .thenApply(replies -> new NodeReplicas(
+                        replies.values().stream().flatMap(Optional::stream).toList(),
+                        asked.stream()
+                                .filter(group -> !replies.containsKey(group) && running.containsKey(group))
+                                .toList()));
     }
 
-    private static CompletionStage<NodeReplicas> collected(
-            Collection<GroupId> groups, Function<GroupId, CompletionStage<ReplicaStatus>> request) {
-        return StageResults.successful(groups, request)
-                .thenApply(statuses -> new NodeReplicas(
-                        List.copyOf(statuses.values()),
-                        groups.stream()
-                                .filter(group -> !statuses.containsKey(group))
-                                .toList()));
+    private CompletionStage<Optional<ReplicaStatus>> localStatus(
+            @Nullable ActorRef<ReplicaInput> replica, Duration timeout) {
+        return replica == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletionStageConverter.of(
+                                system,
+                                AskPattern.<ReplicaInput, ReplicaStatus>ask(
+                                        replica,
+                                        reply -> new GetReplicaStatus(reply, false),
+                                        timeout,
+                                        system.scheduler()))
+                        .thenApply(Optional::of);
     }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -64,10 +65,8 @@ public record RemoteSplitGroups(
 
     /** Returns the status of this node's replica; empty if it has none or that does not reply. */
     CompletionStage<Optional<GroupStatus>> local(String group) {
-        GroupId id = new GroupId(group);
-        ActorRef<ReplicaInput> replica = running.get(id);
         return adminClient
-                .local(replica == null ? Map.of() : Map.of(id, replica), TIMEOUT)
+                .local(Set.of(new GroupId(group)), running, TIMEOUT)
                 .thenApply(node -> node.statuses().stream().findFirst().map(ReplicaStatus::group));
     }
 

@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
@@ -15,30 +20,47 @@ import org.uitto.node.internal.ArteryRemoting;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 class AdminClientTest {
-    /** Simulates a map that loses an entry while it is being copied. */
-    private static final class ShrinkingMap extends TreeMap<GroupId, ActorRef<ReplicaInput>> {
-        private static final long serialVersionUID = 1;
+    private static final GroupId GROUP = new GroupId("counter");
+    private static final Duration SHORT = Duration.ofSeconds(1);
 
-        @Override
-        public int size() {
-            return super.size() + 1;
-        }
+    private final ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
+    private final AdminClient client =
+            new AdminClient(kit.system(), UittoSettings.of(kit.system()), new ArteryRemoting(kit.system()));
+    private final Map<GroupId, ActorRef<ReplicaInput>> running =
+            new ConcurrentSkipListMap<>(Map.of(GROUP, kit.system().ignoreRef()));
+
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+    }
+
+    private CompletableFuture<NodeReplicas> request(Duration timeout) {
+        return client.local(running.keySet(), running, timeout).toCompletableFuture();
     }
 
     @Test
-    void toleratesAGroupStoppingDuringAStatusQuery() {
-        ActorTestKit kit = ActorTestKit.create(ConfigFactory.load());
-        try {
-            AdminClient client =
-                    new AdminClient(kit.system(), UittoSettings.of(kit.system()), new ArteryRemoting(kit.system()));
+    void reportsAReplicaThatDoesNotReply() {
+        assertEquals(new NodeReplicas(List.of(), List.of(GROUP)), request(SHORT).join());
+    }
 
-            NodeReplicas status = client.local(new ShrinkingMap(), Duration.ofSeconds(1))
-                    .toCompletableFuture()
-                    .join();
+    @Test
+    void omitsAReplicaThatStopsWithoutWaitingForTheTimeout() {
+        CompletableFuture<NodeReplicas> once = request(SHORT);
+        CompletableFuture<NodeReplicas> repeated = request(Duration.ofSeconds(90));
 
-            assertEquals(List.of(), status.statuses());
-        } finally {
-            kit.shutdownTestKit();
-        }
+        running.clear();
+
+        assertEquals(new NodeReplicas(List.of(), List.of()), once.join());
+        assertEquals(once.join(), repeated.orTimeout(30, TimeUnit.SECONDS).join());
+    }
+
+    @Test
+    void asksTheSuccessorOfAReplicaThatRestarts() {
+        TestProbe<ReplicaInput> successor = kit.createTestProbe();
+        var unused = request(Duration.ofSeconds(90));
+
+        running.put(GROUP, successor.ref());
+
+        successor.expectMessageClass(ReplicaInput.GetReplicaStatus.class, Duration.ofSeconds(30));
     }
 }

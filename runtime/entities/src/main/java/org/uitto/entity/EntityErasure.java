@@ -28,6 +28,7 @@ import org.uitto.internal.census.Retry;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ErasureStatus.Outstanding;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.messaging.MessageErasure;
 import org.uitto.text.internal.Durations;
 
@@ -72,26 +73,26 @@ public final class EntityErasure {
                     "An erasure in " + typeKey.name()
                             + " would bypass the transaction, and remain if that aborts. Erase the entity after the transaction.");
         }
+        Deadline deadline = Deadline.in(system, timeout);
+        EntityTypeRouter router = routers.apply(typeKey);
+        CompletionStage<Done> inOwners = router.ask(
+                timeout,
+                (known, remaining) -> withoutMove(typeKey, known)
+                        .thenCompose(layout ->
+                                eraseInAll(groupsIn(layout, typeKey, Optional.of(entityId)), entityId, remaining)));
         return within(
                 timeout,
                 "erasing entity " + entityId,
-                routers.apply(typeKey)
-                        .ask(
-                                timeout,
-                                (known, remaining) -> withoutMove(typeKey, known)
-                                        .thenCompose(layout -> eraseInAll(
-                                                typeKey,
-                                                groupsIn(layout, typeKey, Optional.of(entityId)),
-                                                entityId,
-                                                remaining))));
+                inOwners.thenCompose(done -> router.ask(
+                        deadline.remaining(),
+                        (layout, remaining) -> eraseMessages(typeKey, layout, entityId, deadline))));
     }
 
     /**
      * Erases an entity in its owner, the last of {@code groups}, and then in its former owners. In this order, a stale layout has no effect, and
      * {@link #merged} can detect an interrupted erasure.
      */
-    private CompletionStage<Done> eraseInAll(
-            EntityTypeKey<?> typeKey, List<String> groups, String entityId, Duration timeout) {
+    private CompletionStage<Done> eraseInAll(List<String> groups, String entityId, Duration timeout) {
         Deadline deadline = Deadline.in(system, timeout);
         int owner = groups.size() - 1;
         CompletionStage<Done> erased =
@@ -104,9 +105,39 @@ public final class EntityErasure {
                     replyTo -> new SplitCommand.EraseMoved<>(entityId, replyTo),
                     deadline.remaining()));
         }
-        return erased.thenCompose(done -> messagesOf(typeKey, groups, entityId, deadline::remaining)
-                        .run())
-                .thenApply(done -> Done.getInstance());
+        return erased;
+    }
+
+    private CompletionStage<Done> eraseMessages(
+            EntityTypeKey<?> typeKey, GroupLayout layout, String entityId, Deadline deadline) {
+        return messagesOf(typeKey, groupsIn(layout, typeKey, Optional.of(entityId)), entityId, deadline::remaining)
+                .run()
+                .thenCompose(done -> requireOwners(typeKey, layout, Optional.of(entityId), deadline.remaining()));
+    }
+
+    /**
+     * Fails with {@code SlicesMoved} if a split or a move has taken slices from the owners in {@code layout}. The record of an unfinished erasure of
+     * messages moves with its slice, so a former owner reports none.
+     */
+    private CompletionStage<Done> requireOwners(
+            EntityTypeKey<?> typeKey, GroupLayout layout, Optional<String> entityId, Duration timeout) {
+        return StageResults.all(layout.ranges().stream()
+                        .filter(range -> entityId.map(typeKey::sliceOf)
+                                .map(range::contains)
+                                .orElse(true))
+                        .map(range -> routers.apply(typeKey)
+                                .count(range, timeout)
+                                .exceptionallyCompose(failure -> isRejectedByOwner(failure)
+                                        ? CompletableFuture.completedFuture(0)
+                                        : CompletableFuture.failedFuture(failure)))
+                        .toList())
+                .thenApply(counts -> Done.getInstance());
+    }
+
+    /** A group whose replicas differ rejects a count, but may erase an entity. */
+    private static boolean isRejectedByOwner(Throwable failure) {
+        return StageFailures.causeOf(failure) instanceof ReplicationException.Rejected
+                && !EntityTypeRouter.isMoved(failure);
     }
 
     /** Returns a layout without a pending move, whose handover would keep a copy of the entity. */
@@ -179,7 +210,11 @@ public final class EntityErasure {
                             .thenCompose(own -> !own.isErased()
                                     ? CompletableFuture.completedFuture(own)
                                     : messagesOf(typeKey, groups, entityId.orElse(""), () -> perRound)
-                                            .extend(own, ofGroup));
+                                            .extend(own, ofGroup)
+                                            .thenCompose(all -> all.isComplete()
+                                                    ? requireOwners(typeKey, layout, entityId, perRound)
+                                                            .thenApply(done -> all)
+                                                    : CompletableFuture.completedFuture(all)));
                 }));
     }
 

@@ -27,6 +27,7 @@ import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.MessageStatus.Kind;
 import org.uitto.replicated.MessageStatus.Problem;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.World;
 
@@ -451,6 +452,33 @@ class DurableMessagesTest {
         ErasureStatus status = cluster.join(erasure.status(Peer.keyOf("A"), "x", TIMEOUT));
         assertTrue(status.outstanding().toString().contains("erase it again"), status::toString);
         assertFalse(cluster.join(erasure.status(Peer.keyOf("A"), TIMEOUT)).isComplete());
+    }
+
+    @Test
+    void anErasureThatWaitsForAPeerFollowsItsEntityThroughASplit() {
+        Duration retry = Duration.ofMillis(300);
+        cluster.settings()
+                .proxy(new ProxySettings(100, 16, 1 << 16, 1 << 16, 2, retry, retry, retry, PeerCluster.LIMIT));
+        cluster.startAll();
+        cluster.fails = note -> true;
+        send("A/x", "B/y", "quiet secret.");
+        runFor(2);
+        assertTrue(hasSecret());
+        cluster.hosted.remove("B");
+        cluster.restartAll();
+        EntityErasure erasure = cluster.type("A").erasure();
+        var erased = erasure.erase(Peer.keyOf("A"), "x", PeerCluster.LIMIT).toCompletableFuture();
+        runFor(5);
+
+        cluster.join(cluster.type("A").split(1, PeerCluster.LIMIT));
+        assertFalse(erased.isDone(), erased::toString);
+        cluster.hosted.add("B");
+        cluster.restartAll();
+        cluster.join(erased);
+
+        ErasureStatus status = cluster.join(erasure.awaitCompletion(Peer.keyOf("A"), "x", Duration.ofMinutes(1)));
+        assertTrue(status.isComplete(), status::toString);
+        assertFalse(hasSecret());
     }
 
     @Test

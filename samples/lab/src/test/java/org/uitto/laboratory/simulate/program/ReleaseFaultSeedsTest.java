@@ -37,6 +37,12 @@ class ReleaseFaultSeedsTest {
 
     @Tag("thorough")
     @Test
+    void anErasureAtTheCutOfASplitCompletes() {
+        assertTrue(runReleases(207_714_990, 207_714_990).containsAll(Set.of("CUTTING: ERASURE", "PROGRAM: MESSAGES")));
+    }
+
+    @Tag("thorough")
+    @Test
     void aFaultyCanaryThatHasLedStaysUnreadyWhileItsPeersCheckTheNewTerm() {
         Set<String> choices = ProgramSimulationTest.run(207_714_976, 207_714_976);
 

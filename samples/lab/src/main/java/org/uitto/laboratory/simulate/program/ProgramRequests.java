@@ -178,7 +178,7 @@ final class ProgramRequests {
 
         if (failure == null) {
             request.replies.add(reply);
-            request.repliedNanos = Math.min(request.repliedNanos, world.nowNanos());
+            request.onReply(sender, world.nowNanos());
         } else {
             request.failedNanos = world.nowNanos();
             request.failures.add(failure instanceof CompletionException ? failure.getCause() : failure);

@@ -1,11 +1,14 @@
 package org.uitto.laboratory.simulate.program;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
+import org.uitto.laboratory.simulate.cluster.EntityProcess;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.ReplicationException;
@@ -62,6 +65,9 @@ final class Request {
     /** The time of the first reply. */
     long repliedNanos = Long.MAX_VALUE;
 
+    /** The time of the first reply to each process. A repeat may come from another process than the first attempt. */
+    private final Map<String, Long> repliedNanosByProcess = new HashMap<>();
+
     /** The time of the last failure. */
     long failedNanos;
 
@@ -70,6 +76,16 @@ final class Request {
         this.action = action;
         this.sentNanos = sentNanos;
         this.sender = sender;
+    }
+
+    void onReply(EntityProcess receiver, long nowNanos) {
+        repliedNanos = Math.min(repliedNanos, nowNanos);
+        repliedNanosByProcess.putIfAbsent(receiver.process().toString(), nowNanos);
+    }
+
+    /** Returns the time of the first reply to {@code process}; {@link Long#MAX_VALUE} if it has none. */
+    long repliedNanosIn(String process) {
+        return repliedNanosByProcess.getOrDefault(process, Long.MAX_VALUE);
     }
 
     /** Returns the time by which its events in the current history were committed; {@link Long#MAX_VALUE} if that is unknown. */

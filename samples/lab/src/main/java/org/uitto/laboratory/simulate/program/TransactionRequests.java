@@ -364,7 +364,7 @@ final class TransactionRequests {
         ActorSystem<?> system = sender.process().system();
         List<Replies> own = new ArrayList<>();
         int number = call.callCount;
-        BiConsumer<@Nullable Object, @Nullable Throwable> onOutcome = outcomeHandler(call, own);
+        BiConsumer<@Nullable Object, @Nullable Throwable> onOutcome = outcomeHandler(sender, call, own);
         boolean isDelayed = call.isDelayed && number == 0;
         Transactions transactions = transactionsFor(sender, call).withTimeout(isDelayed ? TIMEOUT_OF_DELAYED : TIMEOUT);
         Runnable beforeCommit = () -> {
@@ -411,7 +411,7 @@ final class TransactionRequests {
     private void run(EntityProcess caller, TransactionCall call) {
         List<Replies> own = new ArrayList<>();
         int number = call.callCount;
-        BiConsumer<@Nullable Object, @Nullable Throwable> onOutcome = outcomeHandler(call, own);
+        BiConsumer<@Nullable Object, @Nullable Throwable> onOutcome = outcomeHandler(caller, call, own);
         Transactions transactions = transactionsFor(caller, call);
         blocked.add(caller.process());
         try {
@@ -478,25 +478,30 @@ final class TransactionRequests {
     }
 
     /** Returns the receiver of the outcome of the call that is about to start. */
-    private BiConsumer<@Nullable Object, @Nullable Throwable> outcomeHandler(TransactionCall call, List<Replies> own) {
+    private BiConsumer<@Nullable Object, @Nullable Throwable> outcomeHandler(
+            EntityProcess caller, TransactionCall call, List<Replies> own) {
         int number = call.callCount;
         boolean isAlone = !call.isInProgress();
         return (result, failure) -> {
             call.isRefusedLast = isAlone && call.callCount == number + 1 && isRefusal(failure) && hasFences();
-            onOutcome(call, own, result instanceof Pending<?> reply ? reply.get() : result, failure);
+            onOutcome(caller, call, own, result instanceof Pending<?> reply ? reply.get() : result, failure);
         };
     }
 
     @SuppressWarnings("unchecked") // The last write is for a cart.
     private void onOutcome(
-            TransactionCall call, List<Replies> own, @Nullable Object result, @Nullable Throwable failure) {
+            EntityProcess caller,
+            TransactionCall call,
+            List<Replies> own,
+            @Nullable Object result,
+            @Nullable Throwable failure) {
         call.endedNanos = world.nowNanos();
         call.mayBeOutsideLog = cluster.commands().mayBeOutsideLogSince(call.sentNanos);
         if (failure != null) {
             call.failures.add(StageFailures.causeOf(failure));
         } else {
             call.results.add(Objects.requireNonNull(result));
-            call.writes.forEach(write -> write.repliedNanos = Math.min(write.repliedNanos, world.nowNanos()));
+            call.writes.forEach(write -> write.onReply(caller, world.nowNanos()));
             if (!call.isRun) {
                 call.writes.get(call.writes.size() - 1).replies.add((StatusReply<View>) result);
             }

@@ -355,9 +355,9 @@ final class ViewChecker {
 
     /** A token covers the replies to its own process. */
     private static boolean isCovered(Request write, Answer answer) {
-        boolean isInToken = write.sender.equals(answer.sender);
         Level level = answer.query.level;
-        return write.repliedNanos < answer.sentNanos && level != Level.LOCAL && (level != Level.TOKEN || isInToken);
+        long repliedNanos = level == Level.TOKEN ? write.repliedNanosIn(answer.sender) : write.repliedNanos;
+        return level != Level.LOCAL && repliedNanos < answer.sentNanos;
     }
 
     /** Several pages may show several states, but have each key that all of these share. */

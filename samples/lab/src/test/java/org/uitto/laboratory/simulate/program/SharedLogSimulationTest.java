@@ -154,6 +154,12 @@ class SharedLogSimulationTest {
                 "PROCEDURE: FALLBACK FOR REPLACE_PROCEDURE");
     }
 
+    @Tag("thorough")
+    @Test
+    void aTokenNeedNotCoverAWriteWhoseRepeatInAnotherProcessGotTheFirstReply() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_302_555), "PROGRAM: VIEWS", "TRANSACTION: SUBMIT");
+    }
+
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {

@@ -62,7 +62,9 @@ class TutorialByMavenTest {
                         .matcher(tests)
                         .find(),
                 tests);
-        runNodes(maven, project, List.of(commands("compile exec:java").get(0) + " " + tutorial.freePortOption()));
+        String one =
+                commands("compile exec:java -Dexec.mainClass=com.example.Node").get(0);
+        runNodes(maven, project, List.of(one + " " + tutorial.freePortOption()));
         List<String> three = commands("NODE=a");
         maven.run(project, three.get(0));
         runNodes(maven, project, three.subList(1, three.size()));

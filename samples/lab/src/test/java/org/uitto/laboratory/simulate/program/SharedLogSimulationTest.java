@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.simulate.ClusterPreset;
 import org.uitto.laboratory.simulate.SeedSearch;
 import org.uitto.laboratory.simulate.cluster.Operation;
+import org.uitto.laboratory.simulate.cluster.OperatorAction;
 
 /** Runs the generated programs with a shared log, of which the reference model does not know. */
 class SharedLogSimulationTest {
@@ -88,7 +89,13 @@ class SharedLogSimulationTest {
     @Tag("thorough")
     @Test
     void aRestoredLogAddsATypeThatOnlyANodeWithTheFormerDataHas() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_392), "RELEASE: ADD_TYPE", "RESTORE_ON_MAJORITY");
+        var report = ClusterPreset.SHARED_PROGRAMS.run(
+                1,
+                List.of(Operation.BACKUP, Operation.UPDATE),
+                1,
+                operator -> operator.perform(OperatorAction.RESTORE_ON_MAJORITY));
+
+        assertChoices(report.faults().keySet(), "RELEASE: ADD_TYPE", "RESTORE_ON_MAJORITY");
     }
 
     @Tag("thorough")

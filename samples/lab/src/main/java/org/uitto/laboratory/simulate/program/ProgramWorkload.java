@@ -86,6 +86,7 @@ public final class ProgramWorkload implements Workload {
     private List<Runnable> settledTypes = List.of();
     private int sentSinceCheck;
     private boolean hasForeignNodes;
+    private boolean followsClockJump;
     private boolean isReceiverFailing;
 
     private ProgramWorkload(Program program, EntityCluster cluster, @Nullable ReleasePlan plan) {
@@ -259,7 +260,9 @@ public final class ProgramWorkload implements Workload {
             return false;
         }
         hasForeignNodes = WITH_FOREIGN_NODES.contains(action);
-        client.usesKeys = action != OperatorAction.CLOCK_JUMP;
+        // If all clocks were wrong, the nodes keep that time until they have measured each other's clocks again.
+        client.usesKeys = action != OperatorAction.CLOCK_JUMP && !followsClockJump;
+        followsClockJump = action == OperatorAction.CLOCK_JUMP;
         boolean splits = action == OperatorAction.SPLIT || action == OperatorAction.MIXED;
         return action != OperatorAction.DIVERGENT_SNAPSHOT && !(splits && program.has(Feature.UNIQUE));
     }

@@ -167,6 +167,12 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_302_555), "PROGRAM: VIEWS", "TRANSACTION: SUBMIT");
     }
 
+    @Tag("thorough")
+    @Test
+    void aKeyNeedNotOutliveTheCorrectionOfAllClocks() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_288), "PROGRAM: KEYS", "CLOCK_JUMP", "BACKUP");
+    }
+
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {

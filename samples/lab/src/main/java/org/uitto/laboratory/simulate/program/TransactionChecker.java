@@ -334,10 +334,15 @@ final class TransactionChecker {
                 case STASH_FULL, STEP_STASHED -> program.has(Feature.STASH);
                 case STEP_AFTER_BARRIER ->
                     call.writes.stream().map(write -> write.entityId).distinct().count() < kinds.size();
-                // The events of a SEND have all items of the entity, and the size limit applies to all steps together.
+                // Each reply and the events of a SEND have all items of the entity, and the size limit applies to all
+                // steps together.
                 case TOO_LARGE ->
                     program.has(Feature.LARGE_VALUES)
-                            || (program.has(Feature.LARGE_STATE) && Collections.frequency(kinds, Kind.SEND) > 1);
+                            || (program.has(Feature.LARGE_STATE)
+                                    && (program.has(Feature.JACKSON)
+                                                    ? kinds.size()
+                                                    : Collections.frequency(kinds, Kind.SEND))
+                                            > 1);
                 case OUTDATED_VERSION -> program.mayWriteOlderVersion();
                 case INCOMPLETE_STATE, NOT_SERIALIZABLE -> hasUpdates && program.logsStates();
                 default -> false;

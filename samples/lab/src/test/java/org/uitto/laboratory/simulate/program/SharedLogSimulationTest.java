@@ -173,6 +173,12 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_288), "PROGRAM: KEYS", "CLOCK_JUMP", "BACKUP");
     }
 
+    @Tag("thorough")
+    @Test
+    void theJsonRepliesOfSeveralStepsMayExceedTheSizeLimit() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_524), "PROGRAM: JACKSON", "PROGRAM: LARGE_STATE");
+    }
+
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {

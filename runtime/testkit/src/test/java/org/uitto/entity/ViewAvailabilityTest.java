@@ -143,14 +143,15 @@ class ViewAvailabilityTest {
         assertEquals(List.of(Set.of("anna"), Set.of("anna"), Set.of("anna")), skipped);
     }
 
-    @Test
-    void aQuerySkipsFailedEntitiesAlthoughTwoContactPointsAreGone() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6})
+    void aQuerySkipsFailedEntitiesAlthoughContactPointsAreGone(int goneCount) {
         start(false);
         cluster.write(IDS, "word");
         cluster.write(List.of("anna"), "");
         deploy(initials);
         List<NodeId> contacts = new ArrayList<>(cluster.nodes());
-        contacts.addAll(List.of(new NodeId("gone1"), new NodeId("gone2")));
+        IntStream.range(0, goneCount).forEach(i -> contacts.add(new NodeId("gone" + i)));
         Duration retry = Duration.ofMillis(200);
         cluster.settings().proxy(new ProxySettings(100, 16, 1 << 16, 1 << 16, 2, retry, retry, retry, TIMEOUT));
         cluster.restart(CLIENT, contacts);

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.routing;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.uitto.entity.internal.view.ExtendedViewRequest.NOT_DISTINCT;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -41,6 +42,7 @@ final class ViewAttempt {
     /** Reading this many rows to skip them costs less than further rounds of counting. */
     private static final int MAX_DISCARDED_ROWS = 40;
 
+    private static final Duration MAX_SEARCH_TIME = Duration.ofSeconds(1);
     private static final byte[] NO_POSITION = {};
 
     /**
@@ -295,19 +297,34 @@ final class ViewAttempt {
     private CompletionStage<ViewReply> ask(SliceRange group, ViewRange range, Wanted wanted) {
         if (options.onSkipped() == null) {
             return send(group, range, wanted, false);
-        } else if (groupsWithFailures.contains(group)) {
-            return send(group, range, wanted, true).thenApply(reply -> {
-                skipped.addAll(reply.skipped());
-                return reply;
-            });
         }
-        return send(group, range, wanted, false).exceptionallyCompose(failure -> {
-            if (!(StageFailures.causeOf(failure) instanceof ViewUnavailable view) || view.isBuilding()) {
-                return CompletableFuture.failedFuture(failure);
+        CompletionStage<ViewReply> reply = groupsWithFailures.contains(group)
+                ? send(group, range, wanted, true)
+                : preferComplete(group, range, wanted);
+        return reply.thenApply(found -> {
+            if (!found.skipped().isEmpty()) {
+                groupsWithFailures.add(group);
+                skipped.addAll(found.skipped());
             }
-            groupsWithFailures.add(group);
-            return ask(group, range, wanted);
+            return found;
         });
+    }
+
+    /** Searches for a replica without failed entities. Each address that does not reply prolongs that, so the query soon accepts a partial result too. */
+    private CompletionStage<ViewReply> preferComplete(SliceRange group, ViewRange range, Wanted wanted) {
+        CompletableFuture<ViewReply> reply = send(group, range, wanted, false)
+                .exceptionallyCompose(
+                        failure -> StageFailures.causeOf(failure) instanceof ViewUnavailable view && !view.isBuilding()
+                                ? send(group, range, wanted, true)
+                                : CompletableFuture.failedFuture(failure))
+                .toCompletableFuture();
+        node.schedule(
+                Collections.min(List.of(MAX_SEARCH_TIME, deadline.remaining().dividedBy(4))), () -> {
+                    if (!reply.isDone()) {
+                        send(group, range, wanted, true).thenAccept(reply::complete);
+                    }
+                });
+        return reply;
     }
 
     private CompletionStage<ViewReply> send(SliceRange group, ViewRange range, Wanted wanted, boolean skipsFailed) {

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,16 @@ import org.uitto.node.internal.ArteryRemoting;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
 class AdminClientTest {
+    /** Simulates a set that loses an element while it is being copied. */
+    private static final class ShrinkingSet extends TreeSet<GroupId> {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public int size() {
+            return super.size() + 1;
+        }
+    }
+
     private static final GroupId GROUP = new GroupId("counter");
     private static final Duration SHORT = Duration.ofSeconds(1);
 
@@ -52,6 +63,17 @@ class AdminClientTest {
 
         assertEquals(new NodeReplicas(List.of(), List.of()), once.join());
         assertEquals(once.join(), repeated.orTimeout(30, TimeUnit.SECONDS).join());
+    }
+
+    @Test
+    void toleratesAGroupStoppingDuringAStatusQuery() {
+        running.clear();
+
+        assertEquals(
+                new NodeReplicas(List.of(), List.of()),
+                client.local(new ShrinkingSet(), running, SHORT)
+                        .toCompletableFuture()
+                        .join());
     }
 
     @Test

@@ -79,7 +79,7 @@ public final class EntityErasure {
                 timeout,
                 (known, remaining) -> withoutMove(typeKey, known)
                         .thenCompose(layout ->
-                                eraseInAll(groupsIn(layout, typeKey, Optional.of(entityId)), entityId, remaining)));
+                                eraseInAll(groupsIn(layout, typeKey, Optional.of(entityId)), entityId, deadline)));
         return within(
                 timeout,
                 "erasing entity " + entityId,
@@ -92,11 +92,13 @@ public final class EntityErasure {
      * Erases an entity in its owner, the last of {@code groups}, and then in its former owners. In this order, a stale layout has no effect, and
      * {@link #merged} can detect an interrupted erasure.
      */
-    private CompletionStage<Done> eraseInAll(List<String> groups, String entityId, Duration timeout) {
-        Deadline deadline = Deadline.in(system, timeout);
+    private CompletionStage<Done> eraseInAll(List<String> groups, String entityId, Deadline deadline) {
         int owner = groups.size() - 1;
-        CompletionStage<Done> erased =
-                eraseIn(groups.get(owner), entityId, replyTo -> new EntityCommand.Erase<>(entityId, replyTo), timeout);
+        CompletionStage<Done> erased = eraseIn(
+                groups.get(owner),
+                entityId,
+                replyTo -> new EntityCommand.Erase<>(entityId, replyTo),
+                deadline.remaining());
         for (int i = owner - 1; i >= 0; i--) {
             String former = groups.get(i);
             erased = erased.thenCompose(done -> eraseIn(

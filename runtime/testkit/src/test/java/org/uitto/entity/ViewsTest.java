@@ -40,7 +40,6 @@ import org.uitto.replicated.ReplicationException.ViewUnavailable;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.role.PeerStatus;
 
 /** Runs views on three simulated nodes, with either store. */
@@ -458,8 +457,7 @@ class ViewsTest {
 
     @Test
     void aQueryWaitsForTheOnlyReplicaThatHasTheViewButNotForOneThatIsDown() {
-        Duration wait = Duration.ofMillis(100);
-        cluster.settings().proxy(new ProxySettings(100, 16, 1 << 16, 1 << 16, 2, wait, wait, wait, TIMEOUT));
+        cluster.settings().proxyTimeouts(Duration.ofMillis(100), TIMEOUT);
         start(false);
         cluster.write(IDS, "word");
         NodeId node = cluster.follower();

@@ -89,6 +89,20 @@ public final class ClusterSettings {
         return this;
     }
 
+    /** Sets the proxy's timeouts: {@code retry} for all of its retries, and the total timeout of a command. */
+    public ClusterSettings proxyTimeouts(Duration retry, Duration giveUpAfter) {
+        return proxy(new ProxySettings(
+                proxy.maxWaitingCommands(),
+                proxy.maxBatchCommands(),
+                proxy.maxBatchBytes(),
+                proxy.maxCommandBytes(),
+                proxy.maxBatchesInFlight(),
+                retry,
+                retry,
+                retry,
+                giveUpAfter));
+    }
+
     /** Sets {@code uitto.raft.bootstrap-delay}, which is off by default. */
     public ClusterSettings bootstrapDelay(Duration value) {
         bootstrapDelay = value;

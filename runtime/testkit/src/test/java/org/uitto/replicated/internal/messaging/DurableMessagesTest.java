@@ -27,7 +27,6 @@ import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.MessageStatus.Kind;
 import org.uitto.replicated.MessageStatus.Problem;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.World;
 
@@ -454,11 +453,10 @@ class DurableMessagesTest {
         assertFalse(cluster.join(erasure.status(Peer.keyOf("A"), TIMEOUT)).isComplete());
     }
 
-    @Test
-    void anErasureThatWaitsForAPeerFollowsItsEntityThroughASplit() {
-        Duration retry = Duration.ofMillis(300);
-        cluster.settings()
-                .proxy(new ProxySettings(100, 16, 1 << 16, 1 << 16, 2, retry, retry, retry, PeerCluster.LIMIT));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anErasureThatWaitsForAPeerFollowsItsEntityThroughASplitOrAMove(boolean isMove) {
+        cluster.settings().proxyTimeouts(Duration.ofMillis(300), PeerCluster.LIMIT);
         cluster.startAll();
         cluster.fails = note -> true;
         send("A/x", "B/y", "quiet secret.");
@@ -470,7 +468,11 @@ class DurableMessagesTest {
         var erased = erasure.erase(Peer.keyOf("A"), "x", PeerCluster.LIMIT).toCompletableFuture();
         runFor(5);
 
-        cluster.join(cluster.type("A").split(1, PeerCluster.LIMIT));
+        if (isMove) {
+            cluster.join(cluster.type("A").move(Optional.of("main"), PeerCluster.LIMIT));
+        } else {
+            cluster.join(cluster.type("A").split(1, PeerCluster.LIMIT));
+        }
         assertFalse(erased.isDone(), erased::toString);
         cluster.hosted.add("B");
         cluster.restartAll();

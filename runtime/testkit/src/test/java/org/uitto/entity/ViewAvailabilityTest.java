@@ -26,7 +26,6 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException.Rejected;
 import org.uitto.replicated.ReplicationException.ViewUnavailable;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.proxy.ProxySettings;
 
 /** A view is as available as its entities, on three simulated nodes. */
 @Tag("thorough")
@@ -143,18 +142,30 @@ class ViewAvailabilityTest {
         assertEquals(List.of(Set.of("anna"), Set.of("anna"), Set.of("anna")), skipped);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 6})
-    void aQuerySkipsFailedEntitiesAlthoughContactPointsAreGone(int goneCount) {
+    /** Disables the view for one of three entities, and gives the client contact points that do not exist. */
+    private void disableWithGoneContactPoints(int goneCount) {
         start(false);
         cluster.write(IDS, "word");
         cluster.write(List.of("anna"), "");
         deploy(initials);
         List<NodeId> contacts = new ArrayList<>(cluster.nodes());
         IntStream.range(0, goneCount).forEach(i -> contacts.add(new NodeId("gone" + i)));
-        Duration retry = Duration.ofMillis(200);
-        cluster.settings().proxy(new ProxySettings(100, 16, 1 << 16, 1 << 16, 2, retry, retry, retry, TIMEOUT));
+        cluster.settings().proxyTimeouts(Duration.ofMillis(200), TIMEOUT);
         cluster.restart(CLIENT, contacts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 6})
+    void aQueryOfADisabledViewNamesTheCauseAlthoughContactPointsAreGone(int goneCount) {
+        disableWithGoneContactPoints(goneCount);
+
+        assertFails(ViewUnavailable.class, "anna", this::count);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6, 20})
+    void aQuerySkipsFailedEntitiesAlthoughContactPointsAreGone(int goneCount) {
+        disableWithGoneContactPoints(goneCount);
 
         assertEquals(
                 2,

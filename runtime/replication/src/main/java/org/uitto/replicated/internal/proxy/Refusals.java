@@ -13,8 +13,14 @@ import org.uitto.replicated.internal.protocol.Rejection;
 
 /** The search for a replica that serves a query of a view, after one has refused it. Not thread-safe. */
 final class Refusals {
-    /** A replica that does not reply may be down, or be the only one that has the view, and still scan it. */
-    private static final int MAX_UNANSWERED_ATTEMPTS = 4;
+    /** A replica that does not reply may be down, or one message may have been lost. */
+    private static final int MIN_ATTEMPTS = 2;
+
+    /**
+     * A silent replica may also be the only one that has the view, and still scan it. All silent replicas share this
+     * time, in multiples of the first retry timeout, so that it does not grow with their number.
+     */
+    private static final int MAX_WAIT = 15;
 
     private final Set<String> refusing = new HashSet<>();
     private final Map<String, Integer> attemptCounts = new HashMap<>();
@@ -40,9 +46,20 @@ final class Refusals {
 
     /** Returns the replica to try next; empty if none is left. */
     Optional<String> next(List<String> contacts, String preferred) {
-        return contacts.stream()
-                .filter(contact -> !refusing.contains(contact) && attemptsAt(contact) < MAX_UNANSWERED_ATTEMPTS)
+        List<String> silent = silentOf(contacts);
+        boolean hasTime = silent.stream().mapToDouble(this::waitFor).sum() < MAX_WAIT;
+        return silent.stream()
+                .filter(contact -> hasTime || attemptsAt(contact) < MIN_ATTEMPTS)
                 .min(Comparator.comparingInt(this::attemptsAt).thenComparing(contact -> !contact.equals(preferred)));
+    }
+
+    private List<String> silentOf(List<String> contacts) {
+        return contacts.stream().filter(contact -> !refusing.contains(contact)).toList();
+    }
+
+    /** Returns the sum of the timeouts of all attempts at a replica, each of which is twice the one before. */
+    private double waitFor(String contact) {
+        return Math.pow(2, attemptsAt(contact)) - 1;
     }
 
     private int attemptsAt(String contact) {
@@ -55,8 +72,7 @@ final class Refusals {
     }
 
     Failed failure(List<String> contacts) {
-        List<String> silent =
-                contacts.stream().filter(contact -> !refusing.contains(contact)).toList();
+        List<String> silent = silentOf(contacts);
         return silent.isEmpty()
                 ? reason
                 : new Rejection(reason.code(), reason.message() + " The replicas at " + silent + " did not reply.")

@@ -151,7 +151,11 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         }
         String reason = "The disk store of this replica is corrupt: " + failure.getMessage()
                 + ". The replica serves nothing until it has copied the state of a peer. If no peer has one, restore a backup.";
-        getContext().getLog().error(reason, failure);
+        if (replica.notices.hasSnapshot()) { // Raft may have deleted the files from which a part was starting.
+            getContext().getLog().info("A new snapshot replaces a state that cannot be read: {}", failure.getMessage());
+        } else {
+            getContext().getLog().error(reason, failure);
+        }
         replica.repair.onLost(reason);
         replica.setup.folders().distrustLocalFiles();
         return AwaitingState.afterLoss(replica, snapshotIndex);

@@ -43,7 +43,10 @@ final class SharedStore implements StateStore<SharedState> {
     private final Map<String, Versions> versionsByPart = new HashMap<>();
     private final VersionDifferences<Omission> noDifferences = new VersionDifferences<>();
     private @Nullable Versions versions;
+
+    /** The snapshot that is restored next. The replica may discard its state first, which restores the empty one. */
     private @Nullable Saved opened;
+
     private boolean hasFiles;
     private boolean isRolledOut;
 
@@ -68,8 +71,11 @@ final class SharedStore implements StateStore<SharedState> {
 
     /** Forgets the parts, because {@code state} replaces theirs. */
     void restore(SharedState state) {
-        Saved snapshot = opened != null && opened.value().equals(state) ? opened : Saved.of(state);
-        opened = null;
+        Saved snapshot = Saved.of(state);
+        if (opened != null && opened.value().equals(state)) {
+            snapshot = opened;
+            opened = null;
+        }
         hasFiles = !snapshot.files().isEmpty();
         runners.reset();
         runners.snapshots.restore(state, snapshot);

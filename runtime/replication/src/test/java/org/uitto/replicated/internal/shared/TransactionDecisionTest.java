@@ -4,13 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.replicated.internal.shared.SharedStubs.stub;
 
 import com.typesafe.config.ConfigFactory;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -28,7 +26,6 @@ import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.Transact;
-import org.uitto.store.internal.Stores;
 
 /** The decision of a transaction combines those of its steps. A part's state is the list of its events. */
 class TransactionDecisionTest {
@@ -48,29 +45,7 @@ class TransactionDecisionTest {
 
     TransactionDecisionTest() {
         SharedLog log = new SharedLog(new SharedAddressing(part -> EntityAddressing.NONE), parts -> {});
-        StateMachineContext alone = StateMachineContext.standalone(KIT.system(), () -> 0);
-        var storage = new StateStore.Setup(
-                "shared-main",
-                Stores.get(KIT.system()),
-                task -> {},
-                failure -> {},
-                () -> {},
-                () -> {},
-                () -> true,
-                type -> {},
-                Optional::empty);
-        var context = new StateMachineContext(
-                KIT.system(),
-                alone.clock(),
-                alone.checks(),
-                alone.protocolVersion(),
-                () -> false,
-                () -> true,
-                () -> true,
-                () -> {},
-                () -> false,
-                null,
-                storage);
+        StateMachineContext context = SharedStubs.context(KIT.system());
         machine = new SharedStateMachine(log, context, stub(PartHost.class, (method, arguments) -> switch (method) {
             case "create" -> stub(StateMachine.class, this::onPart);
             case "appliedIndex" -> 1L;
@@ -87,13 +62,6 @@ class TransactionDecisionTest {
             added = machine.apply(added, List.of(new LogCommand.PartAdded(part, 1)));
         }
         state = machine.store().onCommitted(added);
-    }
-
-    private static <T> T stub(Class<T> type, BiFunction<String, Object[], @Nullable Object> calls) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(),
-                new Class<?>[] {type},
-                (self, method, arguments) -> calls.apply(method.getName(), arguments)));
     }
 
     private @Nullable Object onPart(String method, Object[] arguments) {

@@ -68,11 +68,18 @@ public final class SimulatedStoreProvider implements StoreProvider {
 
     @Override
     public KeyValueStore create(String group) {
-        return open(group, "", List.of());
+        return load("", List.of());
     }
 
     @Override
     public KeyValueStore open(String group, String folder, List<StoreFile> files) {
+        if (files.isEmpty()) { // RocksDB reports corruption, whose repair would hide this fault.
+            throw new AssertionError("The store of " + group + " is opened from a checkpoint without files");
+        }
+        return load(folder, files);
+    }
+
+    private KeyValueStore load(String folder, List<StoreFile> files) {
         requireWorking();
         SimulatedKeyValueStore store = new SimulatedKeyValueStore(this);
         files.forEach(file -> store.load(folder, file));

@@ -179,6 +179,12 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_524), "PROGRAM: JACKSON", "PROGRAM: LARGE_STATE");
     }
 
+    @Tag("thorough")
+    @Test
+    void aTypeThatStartsWhileItsReplicaCopiesAStateDoesNotEmptyThatState() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_304_064), "RELEASE: ROLLED BACK", "RELEASE: LATE INIT");
+    }
+
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {

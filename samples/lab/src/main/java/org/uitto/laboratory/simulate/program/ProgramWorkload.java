@@ -230,8 +230,8 @@ public final class ProgramWorkload implements Workload {
             client.requests.forEach(request -> request.mayMeetRemovedField = true);
         }
         long startNanos = world.nowNanos();
-        rollouts.mayRollBackDuringSplit(this::checkOlderRelease);
-        rollouts.mayRollBackBesideBusyTypes(this::checkOlderRelease);
+        rollouts.mayRollBackDuringSplit(() -> checkOlderRelease(startNanos));
+        rollouts.mayRollBackBesideBusyTypes(() -> checkOlderRelease(startNanos));
         if (program.style() == Program.Style.DURABLE_STATE && world.nowNanos() > startNanos) {
             client.requests.forEach(request ->
                     request.mayMeetOlderRelease |= request.isInProgress() || request.failedNanos >= startNanos);
@@ -240,17 +240,25 @@ public final class ProgramWorkload implements Workload {
     }
 
     /** A release that skips a field serves all entities, but must not replace a durable state that has a value in it. */
-    private void checkOlderRelease() {
+    private void checkOlderRelease(long rollbackNanos) {
         checkService(operator());
         for (String id : program.style() == Program.Style.DURABLE_STATE ? client.entityIds : List.<String>of()) {
             View state = awaitReply(operator(), id, Kind.GET);
-            if (state.sum() != 0 && !state.isPaused()) {
+            if (state.sum() != 0 && !state.isPaused() && !mayBeCreatedAfter(rollbackNanos, state)) {
                 Request write = client.send(operator(), id, Kind.ADD);
                 world.runUntil(() -> !write.isInProgress(), EntityCluster.LIMIT);
                 HistoryChecker.require(!write.isConfirmed(), "An older release has overwritten a field", write);
                 cluster.count("OUTCOME: NEWER FIELD KEPT");
             }
         }
+    }
+
+    /** The older release creates entities, whose states then have no value in the field. */
+    private boolean mayBeCreatedAfter(long nanos, View state) {
+        return !state.items().isEmpty()
+                && client.requests.stream()
+                        .anyMatch(request -> request.repliedNanos > nanos
+                                && request.action.items().contains(state.items().get(0)));
     }
 
     /** A wrong clock lets keys expire. The model cannot explain the events of a leader whose state is corrupt. */

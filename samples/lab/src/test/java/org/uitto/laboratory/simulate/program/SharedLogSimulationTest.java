@@ -185,6 +185,12 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_304_064), "RELEASE: ROLLED BACK", "RELEASE: LATE INIT");
     }
 
+    @Tag("thorough")
+    @Test
+    void anOlderReleaseMayUpdateADurableStateThatItHasCreated() {
+        assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_531), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
+    }
+
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {

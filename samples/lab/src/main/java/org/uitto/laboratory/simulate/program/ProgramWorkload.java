@@ -192,12 +192,18 @@ public final class ProgramWorkload implements Workload {
 
     /** Sends commands of one kind until one has a reply. */
     private View awaitReply(EntityProcess sender, String entityId, Kind kind) {
+        return awaitReplyOr(request -> false, sender, entityId, kind).orElseThrow();
+    }
+
+    /** Like {@link #awaitReply}, but returns nothing as soon as a command has a refusal that will last. */
+    private Optional<View> awaitReplyOr(
+            Predicate<Request> isRefused, EntityProcess sender, String entityId, Kind kind) {
         long endNanos = world.nowNanos() + EntityCluster.LIMIT.toNanos();
         while (true) {
             Request request = client.send(sender, entityId, kind);
             world.runUntil(() -> !request.isInProgress(), EntityCluster.LIMIT);
-            if (request.view().isPresent()) {
-                return request.view().get();
+            if (request.view().isPresent() || isRefused.test(request)) {
+                return request.view();
             }
             HistoryChecker.require(world.nowNanos() < endNanos, "An entity is unavailable", request);
             world.runFor(Duration.ofSeconds(1));
@@ -241,10 +247,17 @@ public final class ProgramWorkload implements Workload {
 
     /** A release that skips a field serves all entities, but must not replace a durable state that has a value in it. */
     private void checkOlderRelease(long rollbackNanos) {
-        checkService(operator());
+        Predicate<Request> isRefused = request -> unique.isRefusedAsUndeclared(operator(), request);
+        for (String id : client.entityIds) {
+            if (awaitReplyOr(isRefused, operator(), id, Kind.GET).isEmpty()) {
+                cluster.count("UNIQUE: SENDER AHEAD OF ALL NODES");
+                return;
+            }
+        }
         for (String id : program.style() == Program.Style.DURABLE_STATE ? client.entityIds : List.<String>of()) {
-            View state = awaitReply(operator(), id, Kind.GET);
-            if (state.sum() != 0 && !state.isPaused() && !mayBeCreatedAfter(rollbackNanos, state)) {
+            if (awaitReplyOr(isRefused, operator(), id, Kind.GET)
+                    .filter(state -> state.sum() != 0 && !state.isPaused() && !mayBeCreatedAfter(rollbackNanos, state))
+                    .isPresent()) {
                 Request write = client.send(operator(), id, Kind.ADD);
                 world.runUntil(() -> !write.isInProgress(), EntityCluster.LIMIT);
                 HistoryChecker.require(!write.isConfirmed(), "An older release has overwritten a field", write);

@@ -112,6 +112,16 @@ final class UniqueChecker {
         return constraintsOf(Release.of(process.process().system()));
     }
 
+    /** Returns whether a request was refused because its sender declares a constraint that no node has. */
+    boolean isRefusedAsUndeclared(EntityProcess sender, Request request) {
+        return request.failures.stream().anyMatch(ReplicationException.UniqueUnavailable.class::isInstance)
+                && constraintsOf(sender).contains(LATEST)
+                && cluster.nodes().stream()
+                        .noneMatch(node -> constraintsOf(
+                                        Release.of(cluster.systemOf(node).system()))
+                                .contains(LATEST));
+    }
+
     /** Allows a removal only once a node's status asks for it, so that leaders without the declaration occur. */
     private void followStatus() {
         EntityProcess operator = cluster.commands().process();

@@ -191,6 +191,12 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_531), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
     }
 
+    @Tag("thorough")
+    @Test
+    void aSenderMayBeRefusedForAConstraintThatAllNodesHaveRolledBack() {
+        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_304_264), "UNIQUE: SENDER AHEAD OF ALL NODES");
+    }
+
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {

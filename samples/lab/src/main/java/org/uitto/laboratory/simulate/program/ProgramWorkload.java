@@ -177,7 +177,8 @@ public final class ProgramWorkload implements Workload {
 
     @Override
     public void populate() {
-        awaitReply(operator(), ProgramRequests.IDLE_ENTITY, Kind.ADD);
+        View idle = awaitReply(operator(), ProgramRequests.IDLE_ENTITY, Kind.ADD);
+        rollouts.hasUnreadableEntity = idle.id() == VersionedState.UNREADABLE_ID;
         types.checkService();
         if (program.has(Feature.FAILING_RECEIVER)) {
             long startMillis = random.between(0, 3_000);

@@ -59,6 +59,9 @@ final class Rollouts {
     private Optional<NodeId> refusedCanary = Optional.empty();
     private boolean hasRolledBackFill;
 
+    /** Whether a faulty release fails for the idle entity. The first command fails if a node initializes its type late. */
+    boolean hasUnreadableEntity = true;
+
     Rollouts(
             Program program,
             EntityCluster cluster,
@@ -131,6 +134,7 @@ final class Rollouts {
         if (!cluster.setup().hasFaults()
                 && cluster.setup().members().size() > 1
                 && !program.has(Operation.UPGRADE)
+                && hasUnreadableEntity
                 && chooses(0.4, ReleasePlan.FAULTY_CANARY)) {
             deployFaulty();
         }

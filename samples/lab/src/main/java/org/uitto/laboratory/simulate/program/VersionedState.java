@@ -22,6 +22,9 @@ import org.uitto.replicated.Immutable;
 public record VersionedState(
         Items1 list, Count1 count, Sum1 total, Alarm1 deadline, Last1 cause, Guard1 guard, Pair1 pair, Level1 level)
         implements State {
+    /** The id of the first command of a run. A release with {@link Edit#BUG} cannot read the state after it. */
+    static final long UNREADABLE_ID = 1;
+
     /** Creates the states of one release. */
     public static final class Factory implements Release.StateFactory {
         @Override
@@ -438,7 +441,7 @@ public record VersionedState(
     /** A faulty version, which rejects the state after the first command of the run: that of the idle entity. */
     record Guard2(long id) {
         Guard2 {
-            if (id == 1) {
+            if (id == UNREADABLE_ID) {
                 throw new IllegalArgumentException("This release fails on purpose");
             }
         }

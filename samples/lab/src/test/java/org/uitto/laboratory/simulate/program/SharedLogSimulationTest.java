@@ -197,6 +197,12 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_304_264), "UNIQUE: SENDER AHEAD OF ALL NODES");
     }
 
+    @Tag("thorough")
+    @Test
+    void aRunWhoseFirstCommandFailsHasNoFaultyCanary() {
+        assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_536), "RELEASE: LATE INIT", "OPERATION: UPDATE");
+    }
+
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {

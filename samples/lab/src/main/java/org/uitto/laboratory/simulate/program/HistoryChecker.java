@@ -308,7 +308,7 @@ final class HistoryChecker {
             return program.has(Feature.STASH) && (request.attemptCount > 1 || request.sharesKey);
         } else if (failure instanceof ReplicationException.Rejected) {
             return switch (ErrorCode.of(failure)) {
-                case HANDLER_FAILED -> kind == Kind.FAIL || breaksView(request);
+                case HANDLER_FAILED -> kind == Kind.FAIL || breaksView(request) || meetsRemovedField(request, failure);
                 case UNIQUE_UNDECLARED -> program.has(Operation.UPDATE);
                 case STASH_FULL -> program.has(Feature.STASH);
                 case STASH_DROPPED -> mayDropStash(request);
@@ -316,15 +316,18 @@ final class HistoryChecker {
                 case OUTDATED_VERSION -> program.mayWriteOlderVersion();
                 case NOT_SERIALIZABLE -> request.mayMeetRemovedField;
                 // The failure of a read has no code.
-                case OTHER ->
-                    kind == Kind.GET
-                            && request.mayMeetRemovedField
-                            && String.valueOf(failure.getMessage()).contains("A release has removed");
+                case OTHER -> kind == Kind.GET && meetsRemovedField(request, failure);
                 default -> false;
             };
         }
         boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;
         return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+    }
+
+    /** An older leader has failed the entity, whose state a newer one has logged without a field. */
+    private static boolean meetsRemovedField(Request request, Throwable failure) {
+        return request.mayMeetRemovedField
+                && String.valueOf(failure.getMessage()).contains("A release has removed");
     }
 
     private static boolean breaksView(Request request) {

@@ -37,6 +37,12 @@ class ReleaseFaultSeedsTest {
 
     @Tag("thorough")
     @Test
+    void anOlderLeaderMayRejectACommandForAStateWithoutItsField() {
+        assertTrue(runReleases(1_200_627, 1_200_627).contains("RELEASE: OMIT_ANNOUNCEMENT"));
+    }
+
+    @Tag("thorough")
+    @Test
     void anErasureAtTheCutOfASplitCompletes() {
         assertTrue(runReleases(207_714_990, 207_714_990).containsAll(Set.of("CUTTING: ERASURE", "PROGRAM: MESSAGES")));
     }

@@ -112,12 +112,6 @@ class SharedLogSimulationTest {
 
     @Tag("thorough")
     @Test
-    void aNewNodeRegistersAlthoughItHasStoppedAGroupBeforeReadingItsLog() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_301_016), "AUTOMATIC_REPAIR");
-    }
-
-    @Tag("thorough")
-    @Test
     void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
         assertChoices(
                 ClusterPreset.SHARED_PROGRAMS

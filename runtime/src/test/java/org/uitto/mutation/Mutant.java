@@ -63,12 +63,24 @@ final class Mutant {
 
     /** Runs the detector in a child process. Returns its finding in one line, or an empty string. */
     String runDetector() throws IOException, InterruptedException {
+        return runDetector(List.of(classes().toString()));
+    }
+
+    /** Like {@link #runDetector()}, without the bug. A finding then shows that the detector proves nothing. */
+    String runDetectorOnOriginal() throws IOException, InterruptedException {
+        return runDetector(List.of());
+    }
+
+    private String runDetector(List<String> replacements) throws IOException, InterruptedException {
         Path lab = root.resolve("samples/lab/target");
         if (!Files.isDirectory(lab.resolve("test-classes"))) {
             throw new IllegalStateException("The simulations are not compiled. Use .ci/mutants.");
         }
-        List<String> classPath = new ArrayList<>(
-                List.of(classes().toString(), CLASS_PATH, lab.resolve("classes").toString()));
+        List<String> classPath = new ArrayList<>(replacements);
+        classPath.add(CLASS_PATH);
+        classPath.add(lab.resolve("classes").toString());
+        // The configuration of the laboratory's tests includes that of the examples.
+        classPath.add(root.resolve("samples/examples/target/classes").toString());
         NestedModules.and("samples/lab")
                 .forEach(module -> classPath.add(
                         root.resolve(module + "/target/test-classes").toString()));

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -83,9 +85,19 @@ class MutationGateTest {
         }
         Map<Mutation, String> noticed = new LinkedHashMap<>();
         List<String> missed = new ArrayList<>();
+        Set<String> checkedTests = new HashSet<>();
+        List<String> failing = new ArrayList<>();
         for (Mutation mutation : all) {
             if (chosen.contains("all") || mutation.scenarios().stream().anyMatch(chosen::contains)) {
-                String by = new Mutant(mutation, ROOT, Files.createTempDirectory(folder, "mutant")).runDetector();
+                Mutant mutant = new Mutant(mutation, ROOT, Files.createTempDirectory(folder, "mutant"));
+                if (mutation.witness().startsWith("test") && checkedTests.add(mutation.witness())) {
+                    String failure = mutant.runDetectorOnOriginal();
+                    if (!failure.isEmpty()) {
+                        System.out.println("FAILS WITHOUT A BUG: " + failure);
+                        failing.add(failure);
+                    }
+                }
+                String by = mutant.runDetector();
                 System.out.println((by.isEmpty() ? "NOT NOTICED: " : "noticed: ") + mutation.title() + ": " + by);
                 noticed.put(mutation, by);
                 if (by.isEmpty()) {
@@ -93,6 +105,7 @@ class MutationGateTest {
                 }
             }
         }
+        assertEquals(List.of(), failing, "tests that fail without a mutation");
         assertEquals(List.of(), missed, "undetected mutations");
         if (chosen.contains("all")) {
             writePage(noticed);

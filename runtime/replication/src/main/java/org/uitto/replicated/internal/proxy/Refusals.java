@@ -18,7 +18,7 @@ final class Refusals {
 
     /**
      * A silent replica may also be the only one that has the view, and still scan it. All silent replicas share this
-     * time, in multiples of the first retry timeout, so that it does not grow with their number.
+     * time, in multiples of the first retry timeout, so that a few more of them do not prolong the search.
      */
     private static final int MAX_WAIT = 15;
 

@@ -78,12 +78,14 @@ final class Mutant {
         }
         List<String> classPath = new ArrayList<>(replacements);
         classPath.add(CLASS_PATH);
-        classPath.add(lab.resolve("classes").toString());
-        // The configuration of the laboratory's tests includes that of the examples.
-        classPath.add(root.resolve("samples/examples/target/classes").toString());
-        NestedModules.and("samples/lab")
-                .forEach(module -> classPath.add(
-                        root.resolve(module + "/target/test-classes").toString()));
+        NestedModules.FOLDERS.forEach(module ->
+                classPath.add(root.resolve(module + "/target/test-classes").toString()));
+        // The laboratory's configuration includes that of the examples, whose Kryo ids other tests use too.
+        if (!mutation.witness().startsWith("test") || mutation.witness().contains(".laboratory.")) {
+            classPath.add(lab.resolve("classes").toString());
+            classPath.add(lab.resolve("test-classes").toString());
+            classPath.add(root.resolve("samples/examples/target/classes").toString());
+        }
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

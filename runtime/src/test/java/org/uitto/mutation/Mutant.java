@@ -71,6 +71,13 @@ final class Mutant {
         return runDetector(List.of());
     }
 
+    /** Returns whether the detector is a simulation, or a test of the laboratory. */
+    private boolean isDetectedIn(Path lab) {
+        String[] words = mutation.witness().split("[ #]", -1);
+        return !words[0].equals("test")
+                || Files.exists(lab.resolve("test-classes/" + words[1].replace('.', '/') + ".class"));
+    }
+
     private String runDetector(List<String> replacements) throws IOException, InterruptedException {
         Path lab = root.resolve("samples/lab/target");
         if (!Files.isDirectory(lab.resolve("test-classes"))) {
@@ -81,7 +88,7 @@ final class Mutant {
         NestedModules.FOLDERS.forEach(module ->
                 classPath.add(root.resolve(module + "/target/test-classes").toString()));
         // The laboratory's configuration includes that of the examples, whose Kryo ids other tests use too.
-        if (!mutation.witness().startsWith("test") || mutation.witness().contains(".laboratory.")) {
+        if (isDetectedIn(lab)) {
             classPath.add(lab.resolve("classes").toString());
             classPath.add(lab.resolve("test-classes").toString());
             classPath.add(root.resolve("samples/examples/target/classes").toString());

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -17,6 +18,7 @@ import org.uitto.internal.testing.NestedModules;
 /** Uitto with an injected bug: the classes of the mutated file, in a folder that comes first on the class path. */
 final class Mutant {
     private static final long TIMEOUT_MINUTES = 30;
+    private static final int SHOWN_LINES = 40;
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     private final Mutation mutation;
@@ -61,24 +63,35 @@ final class Mutant {
         return folder.resolve("classes");
     }
 
-    /** Runs the detector in a child process. Returns its finding in one line, or an empty string. */
-    String runDetector() throws IOException, InterruptedException {
-        return runDetector(List.of(classes().toString()));
+    /**
+     * Runs the detector in a child process, and returns its finding in one line.
+     *
+     * @throws IllegalStateException if the detector itself fails
+     */
+    Optional<String> runDetector() throws IOException, InterruptedException {
+        return run(List.of(classes().toString()), mutation.witness());
     }
 
-    /** Like {@link #runDetector()}, without the bug. A finding then shows that the detector proves nothing. */
-    String runDetectorOnOriginal() throws IOException, InterruptedException {
-        return runDetector(List.of());
+    /** Returns the check that has made {@code finding}: the test, or the one seed. */
+    String checkOf(String finding) {
+        return mutation.testClass().isPresent()
+                ? mutation.witness()
+                : mutation.witness().replaceFirst(" [0-9]+", finding.replaceFirst(".*?seed ([0-9]+),.*", " $1-$1"));
+    }
+
+    /** Runs a check without the bug. A finding then shows that the check proves nothing. */
+    Optional<String> runOnOriginal(String check) throws IOException, InterruptedException {
+        return run(List.of(), check);
     }
 
     /** Returns whether the detector is a simulation, or a test of the laboratory. */
     private boolean isDetectedIn(Path lab) {
-        String[] words = mutation.witness().split("[ #]", -1);
-        return !words[0].equals("test")
-                || Files.exists(lab.resolve("test-classes/" + words[1].replace('.', '/') + ".class"));
+        return mutation.testClass()
+                .map(name -> Files.exists(lab.resolve("test-classes/" + name.replace('.', '/') + ".class")))
+                .orElse(true);
     }
 
-    private String runDetector(List<String> replacements) throws IOException, InterruptedException {
+    private Optional<String> run(List<String> replacements, String check) throws IOException, InterruptedException {
         Path lab = root.resolve("samples/lab/target");
         if (!Files.isDirectory(lab.resolve("test-classes"))) {
             throw new IllegalStateException("The simulations are not compiled. Use .ci/mutants.");
@@ -100,19 +113,21 @@ final class Mutant {
                         "-cp",
                         String.join(File.pathSeparator, classPath),
                         MutationDetector.class.getName(),
-                        mutation.witness())
+                        check)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
-            process.destroyForcibly().waitFor();
-            throw new IllegalStateException(mutation.title() + ": the detector timed out, see " + output);
+        boolean hasEnded = process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES);
+        process.destroyForcibly().waitFor();
+        List<String> lines = Files.readAllLines(output);
+        if (!hasEnded || process.exitValue() != 0) {
+            throw new IllegalStateException("The detector \"" + check + "\" " + (hasEnded ? "failed" : "timed out")
+                    + ". Its output ends with:\n"
+                    + String.join("\n", lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size())));
         }
-        return Files.readString(output)
-                .lines()
+        return lines.stream()
                 .filter(line -> line.startsWith(MutationDetector.NOTICED))
                 .map(line -> line.substring(MutationDetector.NOTICED.length()))
-                .findFirst()
-                .orElse("");
+                .findFirst();
     }
 }

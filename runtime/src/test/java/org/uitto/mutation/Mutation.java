@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -76,6 +77,12 @@ record Mutation(String title, String shipped, String module, String file, String
             ids.add(word);
         }
         return ids;
+    }
+
+    /** Returns the class of the test that detects it; empty if a simulation does. */
+    Optional<String> testClass() {
+        String[] words = witness.split("[ #]", -1);
+        return words[0].equals("test") ? Optional.of(words[1]) : Optional.empty();
     }
 
     /** Returns the title without the scenario ids. */

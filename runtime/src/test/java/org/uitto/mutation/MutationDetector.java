@@ -15,6 +15,7 @@ import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SimulationFailure;
 
@@ -29,34 +30,38 @@ public final class MutationDetector {
     private MutationDetector() {}
 
     /**
-     * Runs the detector once.
+     * Runs the detector once. The exit code is 0 if it has run, whatever it has found.
      *
-     * @param arguments {@code seeds N}, {@code PRESET-seeds N [SCRIPT]} or {@code test CLASS[#METHOD]}
+     * @param arguments {@code seeds N}, {@code PRESET-seeds N [SCRIPT]} or {@code test CLASS[#METHOD]}, where {@code N}
+     *     is the last seed, or {@code FIRST-LAST}
      */
-    public static void main(String[] arguments) throws ReflectiveOperationException, InterruptedException {
-        String[] words = arguments[0].split(" ", -1);
-        Optional<String> noticed = switch (words[0]) {
-            case "seeds" -> bySeeds(Long.parseLong(words[1]));
-            case "operator-seeds",
-                    "split-seeds",
-                    "program-seeds",
-                    "release-seeds",
-                    "shared-program-seeds",
-                    "shared-release-seeds" ->
-                byPreset(
-                        words[0].replace("-seeds", ""),
-                        Long.parseLong(words[1]),
-                        List.of(words).subList(2, words.length));
-            default -> byTest(words[1]);
-        };
-        noticed.ifPresent(what -> System.out.println(NOTICED + what));
-        System.exit(0); // Stops any threads that the mutant left running.
+    public static void main(String[] arguments) {
+        int exitCode = 1;
+        try {
+            detect(List.of(arguments[0].split(" ", -1))).ifPresent(what -> System.out.println(NOTICED + what));
+            exitCode = 0;
+        } catch (ReflectiveOperationException | RuntimeException | Error e) {
+            e.printStackTrace();
+        }
+        System.exit(exitCode); // Stops any threads that the mutant left running.
     }
 
-    private static Optional<String> bySeeds(long count) {
-        for (long from = 1; from <= count; from += SEEDS_AT_A_TIME) {
+    private static Optional<String> detect(List<String> words) throws ReflectiveOperationException {
+        if (words.get(0).equals("test")) {
+            return byTest(words.get(1));
+        }
+        String[] range = words.get(1).split("-", -1);
+        long first = range.length == 1 ? 1 : Long.parseLong(range[0]);
+        long last = Long.parseLong(range[range.length - 1]);
+        return words.get(0).equals("seeds")
+                ? bySeeds(first, last)
+                : byPreset(words.get(0).replace("-seeds", ""), first, last, words.subList(2, words.size()));
+    }
+
+    private static Optional<String> bySeeds(long first, long last) {
+        for (long from = first; from <= last; from += SEEDS_AT_A_TIME) {
             SortedMap<Long, String> failures = new ConcurrentSkipListMap<>();
-            LongStream.range(from, Math.min(count + 1, from + SEEDS_AT_A_TIME))
+            LongStream.range(from, Math.min(last + 1, from + SEEDS_AT_A_TIME))
                     .parallel()
                     .forEach(seed -> {
                         try {
@@ -73,11 +78,11 @@ public final class MutationDetector {
     }
 
     /** This simulation belongs to a module that is compiled later. */
-    private static Optional<String> byPreset(String preset, long count, List<String> script)
+    private static Optional<String> byPreset(String preset, long first, long last, List<String> script)
             throws ReflectiveOperationException {
         Method run = Class.forName("org.uitto.laboratory.simulate.MutantSearch")
                 .getMethod("run", String.class, long.class, List.class);
-        for (long seed = 1; seed <= count; seed++) {
+        for (long seed = first; seed <= last; seed++) {
             try {
                 run.invoke(null, preset.toUpperCase(Locale.ROOT).replace('-', '_') + "S", seed, script);
             } catch (InvocationTargetException e) {
@@ -90,14 +95,22 @@ public final class MutationDetector {
         return Optional.empty();
     }
 
-    private static Optional<String> byTest(String test) {
+    static Optional<String> byTest(String test) {
         String type = test.replaceFirst("#.*", "");
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(test.equals(type) ? selectClass(type) : selectMethod(test))
                 .build();
         SummaryGeneratingListener summary = new SummaryGeneratingListener();
         LauncherFactory.create().execute(request, summary);
-        return summary.getSummary().getFailures().stream()
+        TestExecutionSummary result = summary.getSummary();
+        if (result.getTestsSucceededCount() + result.getTestsFailedCount() == 0) {
+            throw new IllegalArgumentException(
+                    "No test of " + test + " has run. Check the name, and the types of the method's parameters.",
+                    result.getFailures().isEmpty()
+                            ? null
+                            : result.getFailures().get(0).getException());
+        }
+        return result.getFailures().stream()
                 .map(failure -> type.substring(type.lastIndexOf('.') + 1) + ", "
                         + failure.getTestIdentifier().getDisplayName().replace("()", ""))
                 .sorted()

@@ -1,28 +1,30 @@
 package org.uitto.mutation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that the bugs in {@code mutations.txt} are detected. Running all of them takes many minutes, so only
- * {@code .ci/mutants} does that. A full run writes the table in runtime/src/test/mutations.md.
+ * {@code .ci/mutants} does that. It updates the table in runtime/src/test/mutations.md.
  */
 class MutationGateTest {
     private static final Path ROOT = Path.of(System.getProperty("uitto.root", ".."));
@@ -31,6 +33,9 @@ class MutationGateTest {
     private static final String END = "<!-- end of the table -->\n";
 
     private final List<Mutation> all = Mutation.all();
+
+    /** The tests and seeds that have passed without a bug. */
+    private final Set<String> passedChecks = new HashSet<>();
 
     @Test
     void eachMutationAppliesToTheSource() throws IOException {
@@ -72,9 +77,16 @@ class MutationGateTest {
     }
 
     @Test
-    @Timeout(value = 1, unit = TimeUnit.DAYS) // Each detector has its own timeout.
+    void aDetectorThatRunsNoTestFails() {
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> MutationDetector.byTest(
+                        MutationGateTest.class.getName() + "#beginOfRow(org.uitto.mutation.Mutation)"));
+    }
+
+    @TestFactory
     @EnabledIfSystemProperty(named = "uitto.mutations", matches = ".+")
-    void eachMutationIsDetected(@TempDir Path folder) throws IOException, InterruptedException {
+    Stream<DynamicTest> eachMutationIsDetected(@TempDir Path folder) {
         List<String> chosen = List.of(System.getProperty("uitto.mutations").split(",", -1));
         for (String scenario : chosen) {
             assertTrue(
@@ -83,46 +95,43 @@ class MutationGateTest {
                                     .anyMatch(mutation -> mutation.scenarios().contains(scenario)),
                     () -> "No mutation in mutations.txt has the scenario " + scenario);
         }
-        Map<Mutation, String> noticed = new LinkedHashMap<>();
-        List<String> missed = new ArrayList<>();
-        Set<String> checkedTests = new HashSet<>();
-        List<String> failing = new ArrayList<>();
-        for (Mutation mutation : all) {
-            if (chosen.contains("all") || mutation.scenarios().stream().anyMatch(chosen::contains)) {
-                Mutant mutant = new Mutant(mutation, ROOT, Files.createTempDirectory(folder, "mutant"));
-                if (mutation.witness().startsWith("test") && checkedTests.add(mutation.witness())) {
-                    String failure = mutant.runDetectorOnOriginal();
-                    if (!failure.isEmpty()) {
-                        System.out.println("FAILS WITHOUT A BUG: " + failure);
-                        failing.add(failure);
-                    }
-                }
-                String by = mutant.runDetector();
-                System.out.println((by.isEmpty() ? "NOT NOTICED: " : "noticed: ") + mutation.title() + ": " + by);
-                noticed.put(mutation, by);
-                if (by.isEmpty()) {
-                    missed.add(mutation.title());
-                }
-            }
-        }
-        assertEquals(List.of(), failing, "tests that fail without a mutation");
-        assertEquals(List.of(), missed, "undetected mutations");
-        if (chosen.contains("all")) {
-            writePage(noticed);
-        }
+        return all.stream()
+                .filter(mutation ->
+                        chosen.contains("all") || mutation.scenarios().stream().anyMatch(chosen::contains))
+                .map(mutation -> dynamicTest(mutation.title(), () -> checkDetected(mutation, folder)));
     }
 
-    private static void writePage(Map<Mutation, String> noticed) throws IOException {
-        String table = noticed.entrySet().stream()
-                .map(row -> beginOfRow(row.getKey()) + "| " + row.getKey().shipped() + " | `" + nameOf(row.getKey())
-                        + "` | " + row.getValue().split(",", 2)[0] + " | " + bound(row.getKey()) + " |\n")
-                .collect(Collectors.joining());
+    private void checkDetected(Mutation mutation, Path folder) throws IOException, InterruptedException {
+        Mutant mutant = new Mutant(mutation, ROOT, Files.createTempDirectory(folder, "mutant"));
+        Optional<String> noticed = mutant.runDetector();
+        System.out.println(mutation.title() + ": " + noticed.orElse("NOT DETECTED"));
+        String finding = noticed.orElseGet(() -> fail(mutation.title() + ": not detected by " + mutation.witness()));
+        String check = mutant.checkOf(finding);
+        if (!passedChecks.contains(check)) {
+            assertEquals(
+                    Optional.empty(),
+                    mutant.runOnOriginal(check),
+                    () -> mutation.title() + ": " + check + " also fails without the bug");
+            passedChecks.add(check);
+        }
+        writeRow(mutation, finding);
+    }
+
+    /** Replaces or adds the row of {@code detected}, and removes the rows of mutations that are no longer listed. */
+    private void writeRow(Mutation detected, String finding) throws IOException {
         String page = Files.readString(PAGE);
+        String row = beginOfRow(detected) + "| " + detected.shipped() + " | `" + nameOf(detected) + "` | "
+                + finding.split(",", 2)[0] + " | " + bound(detected) + " |";
+        String table = all.stream()
+                .flatMap(mutation -> mutation.equals(detected)
+                        ? Stream.of(row)
+                        : page.lines().filter(line -> line.startsWith(beginOfRow(mutation) + "|")))
+                .collect(Collectors.joining("\n"));
         Files.writeString(
                 PAGE,
                 page.substring(0, page.indexOf(BEGIN) + BEGIN.length())
                         + "\n| Scenario | Injected bug | Seen in | Changed class | Detected by | Limit |\n|---|---|---|---|---|---|\n"
-                        + table + "\n" + page.substring(page.indexOf(END)));
+                        + table + "\n\n" + page.substring(page.indexOf(END)));
     }
 
     private static String nameOf(Mutation mutation) {
@@ -130,6 +139,6 @@ class MutationGateTest {
     }
 
     private static String bound(Mutation mutation) {
-        return mutation.witness().startsWith("test") ? "-" : mutation.witness().split(" ", -1)[1] + " seeds";
+        return mutation.testClass().isPresent() ? "-" : mutation.witness().split(" ", -1)[1] + " seeds";
     }
 }

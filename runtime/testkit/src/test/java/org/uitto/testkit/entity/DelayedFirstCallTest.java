@@ -3,6 +3,7 @@ package org.uitto.testkit.entity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.uitto.Raft;
 import org.uitto.entity.Key;
 import org.uitto.entity.records.Records;
@@ -35,15 +36,29 @@ import org.uitto.testkit.internal.cluster.EntityTypesCluster;
  */
 @Tag("thorough")
 class DelayedFirstCallTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final GroupId LOG = new GroupId("shared-main");
     private static final Owner WANTED = new Owner("taken@");
 
+    /** Where the first write is while its repeat is refused. */
+    enum Delay {
+        /** The network has lost it, so only the proxy has it. */
+        LOST,
+
+        LOST_BEFORE_A_FAILOVER,
+
+        /** It reaches the leader soon after the refusal. */
+        IN_NETWORK,
+
+        /** Likewise, but it follows a slow read, so its own ask would outlast the call. Only for an update. */
+        AFTER_A_SLOW_READ
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aTransaction(boolean hasFailover) {
+    @EnumSource(mode = EXCLUDE, names = "AFTER_A_SLOW_READ")
+    void aTransaction(Delay delay) {
         check(
-                hasFailover,
+                delay,
                 ReplicationException.DuplicateKey.class,
                 (run, caller) -> caller.transactions
                         .withTimeout(TIMEOUT)
@@ -56,10 +71,10 @@ class DelayedFirstCallTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anUpdateOfARecord(boolean hasFailover) {
+    @EnumSource
+    void anUpdateOfARecord(Delay delay) {
         check(
-                hasFailover,
+                delay,
                 ReplicationException.DuplicateKey.class,
                 (run, caller) -> run.records(Owner.KEY)
                         .withTimeout(TIMEOUT)
@@ -71,9 +86,9 @@ class DelayedFirstCallTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theCreationOfARecord(boolean hasFailover) {
-        check(hasFailover, ReplicationException.DuplicateKey.class, (run, caller) -> {
+    @EnumSource(mode = EXCLUDE, names = "AFTER_A_SLOW_READ")
+    void theCreationOfARecord(Delay delay) {
+        check(delay, ReplicationException.DuplicateKey.class, (run, caller) -> {
             caller.beforeWrite.run();
             return run.records(Owner.KEY)
                     .withTimeout(TIMEOUT)
@@ -95,9 +110,9 @@ class DelayedFirstCallTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aProcedureThatThrows(boolean hasFailover) {
-        check(hasFailover, IllegalArgumentException.class, (run, caller) -> {
+    @EnumSource(mode = EXCLUDE, names = "AFTER_A_SLOW_READ")
+    void aProcedureThatThrows(Delay delay) {
+        check(delay, IllegalArgumentException.class, (run, caller) -> {
             caller.beforeWrite.run();
             return caller.transactions
                     .withTimeout(TIMEOUT)
@@ -109,9 +124,7 @@ class DelayedFirstCallTest {
     private record Caller(Transactions transactions, Runnable beforeWrite) {}
 
     private static void check(
-            boolean hasFailover,
-            Class<? extends Throwable> refusal,
-            BiFunction<EntityRun, Caller, CompletionStage<?>> call) {
+            Delay delay, Class<? extends Throwable> refusal, BiFunction<EntityRun, Caller, CompletionStage<?>> call) {
         EntityTestKit.in(system -> Clinic.entities())
                 .config(ConfigFactory.parseString("uitto.entities.shared-log = main"))
                 .seeds(1, 1)
@@ -123,19 +136,16 @@ class DelayedFirstCallTest {
                     Raft raft = run.cluster().processOf(leader).orElseThrow().raft();
                     Caller other = new Caller(Transactions.simulated(raft, (result, limit) -> {}), () -> {});
                     SimulatedNetwork network = run.cluster().world().network();
-                    Caller delayed = new Caller(run.transactions(), () -> network.isolate(EntityTypesCluster.CLIENT));
+                    // The first write has a valid mark then, so that only the fence of its repeat stops it.
+                    run.await(createWithKey(run.transactions(), "first"));
+                    Caller delayed = new Caller(run.transactions(), prepare(delay, network, leader));
 
                     assertFails(ReplicationException.UnknownOutcome.class, run, call.apply(run, delayed));
                     // The repeat needs no lookup then, which would be a fence itself.
-                    run.await(on(
-                            run,
-                            leader,
-                            () -> other.transactions
-                                    .withIdempotencyKey("other", "other")
-                                    .submit(tx -> tx.create(Owner.KEY, "third", new Owner("third@")))));
+                    run.await(on(run, leader, () -> createWithKey(other.transactions, "second")));
                     assertFails(refusal, run, on(run, leader, () -> call.apply(run, other)));
                     run.await(on(run, leader, () -> owners.delete("holder")));
-                    if (hasFailover) {
+                    if (delay == Delay.LOST_BEFORE_A_FAILOVER) {
                         run.cluster().restart(leader);
                     }
                     network.healAll();
@@ -145,6 +155,24 @@ class DelayedFirstCallTest {
                     run.await(call.apply(run, new Caller(run.transactions(), () -> {})));
                     assertEquals(Optional.of(WANTED), run.await(owners.find(Owner.EMAIL, Key.of("taken@"))));
                 });
+    }
+
+    private static CompletionStage<?> createWithKey(Transactions transactions, String id) {
+        return transactions.withIdempotencyKey(id, id).submit(tx -> tx.create(Owner.KEY, id, new Owner(id + "@")));
+    }
+
+    /** Returns what to do to the network right before the first write. */
+    private static Runnable prepare(Delay delay, SimulatedNetwork network, NodeId leader) {
+        SimulatedNetwork.Link link = new SimulatedNetwork.Link(EntityTypesCluster.CLIENT, leader);
+        return switch (delay) {
+            case LOST, LOST_BEFORE_A_FAILOVER -> () -> network.isolate(EntityTypesCluster.CLIENT);
+            case IN_NETWORK -> () -> network.slow(link, TIMEOUT.plusMillis(100));
+            case AFTER_A_SLOW_READ -> {
+                // Over half of the timeout, and less than the 400 ms after which a simulated proxy resends.
+                network.slow(link, Duration.ofMillis(300));
+                yield () -> {};
+            }
+        };
     }
 
     /** Makes a call in the process of {@code node}. */

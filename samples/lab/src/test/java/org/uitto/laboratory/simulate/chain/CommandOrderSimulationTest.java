@@ -36,6 +36,7 @@ import org.uitto.testkit.internal.invariants.CommandInvariants;
 class CommandOrderSimulationTest {
     private static final int QUICK_SEEDS = Seeds.count(2, 20);
     private static final int COMMANDS_EACH = 30;
+    private static final NodeId CLIENT = new NodeId("c1");
 
     static ReplicatedTestKit<Command, ?, ?> actor() {
         return configured(ReplicatedTestKit.of("chain", HashChain::new))
@@ -91,9 +92,16 @@ class CommandOrderSimulationTest {
         search(entities(), 1 + QUICK_SEEDS, QUICK_SEEDS);
     }
 
-    /** Runs one client whose commands all have a reply. At one of its tells, it stops receiving from the leader, and {@code next} runs. */
     private static TestKitReport afterLostReplies(BiConsumer<ScriptedRun<Command>, NodeId> next) {
-        NodeId client = new NodeId("c1");
+        return afterLostReplies(20, Duration.ofMillis(30), next);
+    }
+
+    /**
+     * Runs one client whose commands all have a reply. At one of its tells, it stops receiving from the leader, and
+     * {@code next} runs after {@code pause}.
+     */
+    private static TestKitReport afterLostReplies(
+            int acceptedPercent, Duration pause, BiConsumer<ScriptedRun<Command>, NodeId> next) {
         AtomicInteger tellCount = new AtomicInteger();
         return actor().faults(Faults.none())
                 .clients(1)
@@ -102,18 +110,21 @@ class CommandOrderSimulationTest {
                     Response response = List.of(Response.REPLY, Response.RUN_THEN_REPLY, Response.REPLY_THEN_RUN)
                             .get(random.below(3));
                     return new Command.Append(
-                            random.below(1_000_000), 0, new HashChain.Rule(20, response, response), replyTo.narrow());
+                            random.below(1_000_000),
+                            0,
+                            new HashChain.Rule(acceptedPercent, response, response),
+                            replyTo.narrow());
                 })
                 .script(run -> {
                     NodeId leader = run.leader();
-                    run.nodes().forEach(node -> run.slow(node, client, Duration.ofMillis(10)));
+                    run.nodes().forEach(node -> run.slow(node, CLIENT, Duration.ofMillis(10)));
                     run.runFor(Duration.ofMillis(700));
                     int before = tellCount.get();
                     for (int steps = 0; steps < 10_000 && tellCount.get() == before; steps++) {
                         run.runFor(Duration.ofNanos(200_000));
                     }
-                    run.cut(leader, client);
-                    run.runFor(Duration.ofMillis(30));
+                    run.cut(leader, CLIENT);
+                    run.runFor(pause);
                     next.accept(run, leader);
                 })
                 .seeds(1, QUICK_SEEDS)
@@ -132,6 +143,19 @@ class CommandOrderSimulationTest {
                         })
                         .get(runCount.getAndIncrement() % 4)
                         .accept(leader));
+
+        assertEquals(QUICK_SEEDS * COMMANDS_EACH, report.answeredCount());
+    }
+
+    /** The first leader commits the tell, but does not receive the commands after it. */
+    @Tag(Seeds.TAG)
+    @Test
+    void aSideEffectWaitsForAReplyThatAnEarlierLeaderHasStored() {
+        TestKitReport report = afterLostReplies(100, Duration.ofMillis(1), (run, leader) -> {
+            run.cut(CLIENT, leader);
+            run.runFor(Duration.ofMillis(30));
+            run.crash(leader);
+        });
 
         assertEquals(QUICK_SEEDS * COMMANDS_EACH, report.answeredCount());
     }

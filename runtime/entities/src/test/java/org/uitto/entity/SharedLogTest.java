@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -294,12 +295,21 @@ class SharedLogTest {
                 startWithoutMembers("a", LINE + "uitto.raft.bootstrap-delay = " + delay.toSeconds() + " s");
         // The search waits for a leader of the first log.
         Waiting.await().during(delay).until(() -> !Raft.get(system).groups().contains(LOG));
-        long searchEndNanos = System.nanoTime();
+        AtomicLong searchEndNanos = new AtomicLong(System.nanoTime());
 
         startWithoutMembers("b", LINE);
+        // The start of the other node must not count, because it may take as long as the delay.
+        Waiting.await().until(() -> {
+            long nowNanos = System.nanoTime();
+            boolean hasStarted = Raft.get(system).groups().contains(LOG);
+            if (!hasStarted) {
+                searchEndNanos.set(nowNanos);
+            }
+            return hasStarted;
+        });
         put(system, KEPT, "anna", 1);
 
-        Duration waited = Duration.ofNanos(System.nanoTime() - searchEndNanos);
+        Duration waited = Duration.ofNanos(System.nanoTime() - searchEndNanos.get());
         assertTrue(waited.compareTo(delay.minusSeconds(1)) >= 0, waited::toString);
     }
 

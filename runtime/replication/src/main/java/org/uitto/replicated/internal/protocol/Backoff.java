@@ -20,7 +20,12 @@ public final class Backoff {
 
     /** Returns the delay after {@code attempts} attempts, which must be at least 1. */
     public static long nanosAfter(Duration first, int attempts) {
-        return first.toNanos() << Math.min(attempts - 1, MAX_DOUBLINGS);
+        return first.toNanos() * factorAfter(attempts);
+    }
+
+    /** Like {@link #nanosAfter}, in multiples of the first delay. */
+    public static long factorAfter(int attempts) {
+        return 1L << Math.min(attempts - 1, MAX_DOUBLINGS);
     }
 
     /** Returns whether the next attempt is due. */

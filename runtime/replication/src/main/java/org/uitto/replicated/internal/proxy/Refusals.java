@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.Rejection;
@@ -47,7 +49,7 @@ final class Refusals {
     /** Returns the replica to try next; empty if none is left. */
     Optional<String> next(List<String> contacts, String preferred) {
         List<String> silent = silentOf(contacts);
-        boolean hasTime = silent.stream().mapToDouble(this::waitFor).sum() < MAX_WAIT;
+        boolean hasTime = silent.stream().mapToLong(this::waitFor).sum() < MAX_WAIT;
         return silent.stream()
                 .filter(contact -> hasTime || attemptsAt(contact) < MIN_ATTEMPTS)
                 .min(Comparator.comparingInt(this::attemptsAt).thenComparing(contact -> !contact.equals(preferred)));
@@ -57,9 +59,11 @@ final class Refusals {
         return contacts.stream().filter(contact -> !refusing.contains(contact)).toList();
     }
 
-    /** Returns the sum of the timeouts of all attempts at a replica, each of which is twice the one before. */
-    private double waitFor(String contact) {
-        return Math.pow(2, attemptsAt(contact)) - 1;
+    /** Returns the sum of the timeouts of all attempts at a replica, in multiples of the first. */
+    private long waitFor(String contact) {
+        return IntStream.rangeClosed(1, attemptsAt(contact))
+                .mapToLong(Backoff::factorAfter)
+                .sum();
     }
 
     private int attemptsAt(String contact) {

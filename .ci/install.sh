@@ -30,9 +30,22 @@ conda_install() {
 }
 
 install_build_tools() {
-  command -v javac > /dev/null || missing+=(openjdk-17-jdk-headless)
+  if ! command -v javac > /dev/null; then
+    conda_install jdk openjdk=25
+    export JAVA_HOME=$programs/jdk/lib/jvm
+    PATH=$JAVA_HOME/bin:$PATH
+  fi
+
   command -v mvn > /dev/null || missing+=(maven)
   install_missing
+  # Debian's Maven is too old for the build, but can download a newer one.
+  if [[ $(mvn -B -v) =~ Apache\ Maven\ 3\.[0-9]\. ]]; then
+    local version=3.10.3
+    [ -d "$programs/apache-maven-$version" ] ||
+      (cd "$work" && mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.8.1:unpack \
+        -Dartifact="org.apache.maven:apache-maven:$version:tar.gz:bin" -DoutputDirectory="$programs" -DmarkersDirectory=.)
+    PATH=$programs/apache-maven-$version/bin:$PATH
+  fi
 }
 
 install_programs() {
@@ -59,8 +72,11 @@ install_programs() {
   /usr/bin/python3 -c 'import etcd3' 2> /dev/null || missing+=(python3-etcd3)
   # The tests of the Redis service use ioredis and BullMQ from npm, and compare the replies with those of a real Redis.
   command -v redis-server > /dev/null || missing+=(redis-server)
-  command -v npm > /dev/null || missing+=(npm)
   install_missing
+  if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2> /dev/null; then
+    conda_install nodejs nodejs=26
+    PATH=$programs/nodejs/bin:$PATH
+  fi
 
   # The backup tests start their own S3-compatible server.
   conda_install seaweedfs seaweedfs
@@ -71,7 +87,7 @@ install_programs() {
     PATH=$PATH:$programs/helm/bin
   fi
 
-  npm install --silent --prefix "$programs/npm" ioredis@6.2.0 bullmq@6.7.12
+  npm install --silent --prefix "$programs/npm" ioredis@6.2.0 bullmq@6.9.14
   export NODE_PATH=$programs/npm/node_modules
 }
 

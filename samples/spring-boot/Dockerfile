@@ -4,7 +4,7 @@
 #     -e UITTO_NODE=a -e UITTO_MEMBERS=a=a:7351,b=b:7351,c=c:7351 tickets
 #   docker exec a java -jar /opt/tickets.jar uitto status
 # Remoting is unauthenticated: keep the network private, or enable TLS as in docs/operate/security.md.
-FROM docker.io/library/eclipse-temurin:17-jre
+FROM docker.io/library/eclipse-temurin:25-jre
 
 RUN useradd --system tickets && install -d -o tickets /data
 COPY target/tickets.jar /opt/tickets.jar

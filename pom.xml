@@ -47,53 +47,56 @@
   </modules>
 
   <properties>
+    <!-- Applications of the earlier releases run on JDK 17, and must keep working. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.7.0</pekko.version>
-    <kryo.version>5.6.2</kryo.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <kryo.version>5.7.1</kryo.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <!-- The line of Pekko's Jackson module, whose Scala support refuses any other. -->
     <jackson.version>2.21.10</jackson.version>
     <pcollections.version>5.0.0</pcollections.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <pekko-projection.version>1.0.0</pekko-projection.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <pekko-management.version>1.1.1</pekko-management.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <pekko-management.version>1.2.1</pekko-management.version>
     <commons-csv.version>1.14.1</commons-csv.version>
-    <h2.version>2.4.240</h2.version>
+    <h2.version>2.6.260</h2.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <etcd-java.version>0.0.24</etcd-java.version>
     <jetcd.version>0.8.7</jetcd.version>
     <vertx-grpc.version>5.1.2</vertx-grpc.version>
     <jedis.version>8.0.2</jedis.version>
     <luaj.version>3.0.1</luaj.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <!-- The line that gRPC uses. With 4, the etcd server does not answer some requests. -->
     <protobuf.version>3.25.9</protobuf.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <vavr.version>0.10.7</vavr.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <netty.version>4.2.17.Final</netty.version>
-    <junit.version>5.14.4</junit.version>
-    <archunit.version>1.5.0</archunit.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <japicmp.version>0.27.0</japicmp.version>
-    <selenium.version>4.40.0</selenium.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <vavr.version>1.1.0</vavr.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <junit.version>6.1.3</junit.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <japicmp.version>1.1.0</japicmp.version>
+    <selenium.version>4.55.0</selenium.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <jmh.version>1.37</jmh.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- Filled in by JaCoCo, see the profile coverage. -->
@@ -226,7 +229,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -275,7 +278,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -296,22 +299,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
           <configuration>
             <skip>${shade.skip}</skip>
             <createDependencyReducedPom>false</createDependencyReducedPom>
@@ -355,12 +358,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -377,7 +380,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <inherited>false</inherited> <!-- Once for a build. -->
@@ -391,7 +394,8 @@
                   <message>Uitto needs JDK 17 or newer.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
+                  <message>Uitto needs Maven 3.10 or newer.</message>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -414,7 +418,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Level 1 would shrink the code cache to 48 MB, and each growth of the metaspace would cause a full collection. -->
           <argLine>@{argLine} ${tests.logging} -Duitto.test.logs=${tests.logs} -Duitto.test.surefire-summary=${surefire.printSummary} -Duitto.test.few-seeds=${tests.few-seeds} -Xmx2g -XX:ActiveProcessorCount=${tests.processors} -XX:TieredStopAtLevel=${tests.jit-level} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
@@ -459,7 +463,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>attach-sources</id>
@@ -497,7 +501,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -514,10 +518,10 @@
 
   <profiles>
     <profile>
-      <!-- Each JDK adds warnings that a build on JDK 17 cannot see. They must not stop a user's build. -->
+      <!-- Each JDK adds warnings that a build on JDK 25 cannot see. They must not stop a user's build. -->
       <id>newer-jdk</id>
       <activation>
-        <jdk>[18,)</jdk>
+        <jdk>[26,)</jdk>
       </activation>
       <properties>
         <warnings.fail>false</warnings.fail>
@@ -584,6 +588,10 @@
                 </goals>
                 <configuration>
                   <rules>
+                    <requireJavaVersion>
+                      <version>[25,)</version>
+                      <message>Static analysis needs JDK 25 or newer. Set JAVA_HOME to it, or omit -Plint.</message>
+                    </requireJavaVersion>
                     <bannedDependencies>
                       <searchTransitive>true</searchTransitive>
                       <excludes>
@@ -602,11 +610,11 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <!-- InvalidBlockTag rejects the standard tag @hidden, and has no option to allow a tag. In the API, the doclint of
-                     the profile "release" finds invalid tags. -->
+                     the profile "release" finds invalid tags. InlineFormatString rejects a name for a long text block. -->
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-test-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN -Xep:EffectivelyPrivate:OFF -Xep:InvalidBlockTag:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-test-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:UnusedVariable:WARN -Xep:EffectivelyPrivate:OFF -Xep:InvalidBlockTag:OFF -Xep:InlineFormatString:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -690,7 +698,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <goals>

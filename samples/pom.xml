@@ -122,7 +122,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-analysis</artifactId>
-      <version>9.7.1</version>
+      <version>9.11.1</version>
       <scope>test</scope>
     </dependency>
 

@@ -64,7 +64,7 @@
       <plugin>
         <groupId>net.alchim31.maven</groupId>
         <artifactId>scala-maven-plugin</artifactId>
-        <version>4.9.2</version>
+        <version>4.9.10</version>
         <configuration>
           <scalaVersion>2.13.18</scalaVersion>
           <checkMultipleScalaVersions>false</checkMultipleScalaVersions>

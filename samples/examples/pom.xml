@@ -68,7 +68,7 @@
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
-      <version>4.0.3</version>
+      <version>7.1.0</version>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -3,6 +3,7 @@ package org.uitto.journal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -192,7 +193,7 @@ public record EncodedEvent(
         for (int i = 0; i < count; i++) {
             strings.add(readString(bytes));
         }
-        return strings;
+        return Collections.unmodifiableSet(strings);
     }
 
     private static String readString(ByteBuffer bytes) {

@@ -116,6 +116,7 @@ public final class AskHome {
         return path.parent().name().equals(TEMP) && path.parent().parent() instanceof RootActorPath;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private String numbered(ActorRef<?> ref, Function<ActorRef<?>, String> inFull) {
         for (int number = 0; number < written.size(); number++) {
             if (written.get(number) == ref) {

@@ -183,7 +183,7 @@ class HistoryStoreTest {
 
         owner.awaitAssert(() -> assertDoesNotThrow(() -> {
             assertEquals("7..9: 9 ", text(find(store, 1)));
-            return null;
+            return true;
         }));
     }
 

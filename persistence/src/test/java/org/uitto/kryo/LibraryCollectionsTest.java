@@ -268,7 +268,7 @@ final class LibraryCollectionsTest {
 
     @Test
     void refusesALambdaAsComparatorAndAMapWithADefault() {
-        Object sorted = io.vavr.collection.TreeSet.of(Comparator.comparing(String::length), "a");
+        Object sorted = io.vavr.collection.TreeSet.of(Comparator.comparingInt(String::length), "a");
         Object withDefault = new scala.collection.immutable.Map.Map1<>("a", 1).withDefaultValue(0);
 
         assertThrows(KryoSerializationException.class, () -> copy(PLAIN, sorted));

@@ -35,6 +35,7 @@ public final class MutationDetector {
      * @param arguments {@code seeds N}, {@code PRESET-seeds N [SCRIPT]} or {@code test CLASS[#METHOD]}, where {@code N}
      *     is the last seed, or {@code FIRST-LAST}
      */
+    @SuppressWarnings("CatchAndPrintStackTrace") // The gate shows this output.
     public static void main(String[] arguments) {
         int exitCode = 1;
         try {

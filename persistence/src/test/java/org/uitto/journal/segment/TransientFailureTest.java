@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A failure to create a segment rejects writes only while it lasts, because nothing has been written yet. */
 final class TransientFailureTest {
     /** A temporary failure of the operating system. */
-    private enum Failure {
+    enum Failure {
         /** A quota, a file size limit or a read-only disk. */
         CREATE("Disk quota exceeded"),
         RENAME("Read-only file system"),

@@ -30,6 +30,7 @@ import org.uitto.log.NodeId;
  */
 record TransitionEvents(NodeView node, RoleState before, Transition decision, long nowNanos) {
     /** Returns the events in handling order, with those that the rule emitted itself last. */
+    @SuppressWarnings("ReferenceEquality")
     List<Consequence> all() {
         RoleState next = decision.next();
         if (next == before) {

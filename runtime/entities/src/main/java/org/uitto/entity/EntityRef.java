@@ -181,6 +181,7 @@ public final class EntityRef<Command>
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public boolean equals(Object other) {
         return other instanceof EntityRef<?> ref
                 && ref.system == system

@@ -169,7 +169,7 @@ class BlockingHandlerTest {
                 () -> await(CompletableFuture.allOf(
                                 ask(entity("a"), "").toCompletableFuture(),
                                 ask(entity("b"), "").toCompletableFuture())
-                        .thenApply(String::valueOf)),
+                        .thenApply(ignored -> "done")),
                 () -> awaitWithLatch(ask(entity("other"), "")))) {
             action = waiting;
             assertDetected(await(ask(entity("own"), where)));

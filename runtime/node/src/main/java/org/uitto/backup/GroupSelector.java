@@ -2,6 +2,7 @@ package org.uitto.backup;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,7 +188,7 @@ final class GroupSelector {
                 lost.put(first, part);
             }
         }
-        return lost;
+        return Collections.unmodifiableMap(lost);
     }
 
     /** Asks the forgotten nodes only if all others lack the group. */

@@ -2,6 +2,7 @@ package org.uitto.backup;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.uitto.backup.BackupSourceSelector.Source;
@@ -93,6 +94,6 @@ record LogComparison(Source source, Log log, EventHistoryCopier.Replicas history
                 next = page.get().lastIndex() + 1;
             }
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 }

@@ -135,7 +135,7 @@ final class SnapshotAndLogCopier {
                     .filter(reply -> !needsSnapshot || reply.snapshot().isPresent())
                     .max(Comparator.<Source, Boolean>comparing(isPreferred::test)
                             .thenComparing(reply -> !reply.extent().leads())
-                            .thenComparing(reply -> reply.extent().commitIndex()));
+                            .thenComparingLong(reply -> reply.extent().commitIndex()));
             boolean awaitsPreferred = platform.nanoTime() < preferredUntilNanos
                     && current.stream().anyMatch(isPreferred);
             if (best.isPresent() && (isPreferred.test(best.get()) || !awaitsPreferred)) {

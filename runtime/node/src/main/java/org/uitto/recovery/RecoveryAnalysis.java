@@ -2,6 +2,7 @@ package org.uitto.recovery;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +130,7 @@ final class RecoveryAnalysis {
             return List.of();
         }
         pending.add(0, soleLeader.get());
-        return pending;
+        return Collections.unmodifiableList(pending);
     }
 
     /** Returns why the group cannot be recovered, as text for the operator; empty if it can. */

@@ -86,7 +86,7 @@ class SingletonLeaseTest {
             int expected = up;
             waitAtMost(Duration.ofSeconds(90))
                     .alias(node + " is up")
-                    .until(() -> cluster.selfMember().status() == MemberStatus.up()
+                    .until(() -> cluster.selfMember().status().equals(MemberStatus.up())
                             && Cluster.get(members.system("a"))
                                             .state()
                                             .members()

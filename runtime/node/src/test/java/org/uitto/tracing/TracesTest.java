@@ -174,7 +174,7 @@ class TracesTest {
         List<SpanData> parts = spans(caller).stream()
                 .filter(span -> span.getParentSpanId().equals(handle.getSpanId())
                         && !span.getName().equals(WRITE))
-                .sorted(Comparator.comparing(SpanData::getStartEpochNanos))
+                .sorted(Comparator.comparingLong(SpanData::getStartEpochNanos))
                 .toList();
         assertEquals(
                 List.of("uitto.propose", "uitto.replicate", "uitto.apply"),
@@ -257,7 +257,7 @@ class TracesTest {
         return parent.getName() + writer.apply(parent) + "\n"
                 + all.stream()
                         .filter(span -> span.getParentSpanId().equals(parent.getSpanId()))
-                        .sorted(Comparator.comparing(writer).thenComparing(SpanData::getStartEpochNanos))
+                        .sorted(Comparator.comparing(writer).thenComparingLong(SpanData::getStartEpochNanos))
                         .map(span -> treeOf(span, all).indent(2))
                         .collect(Collectors.joining());
     }

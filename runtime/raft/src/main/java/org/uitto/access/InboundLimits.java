@@ -104,7 +104,7 @@ final class InboundLimits extends AbstractExtensionId<InboundConnections> {
             this.context = context;
         }
 
-        @SuppressWarnings("unchecked")
+        @SuppressWarnings({"unchecked", "ReferenceEquality"})
         void install() {
             try {
                 Object inside = field.get(transport);

@@ -190,6 +190,7 @@ final class EventLoop {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void wake() {
         if (Thread.currentThread() != loopThread && wakeup.get() != NO_OP) {
             wakeup.getAndSet(NO_OP).run();

@@ -3,6 +3,7 @@ package org.uitto.tls;
 import com.typesafe.config.Config;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
@@ -59,7 +60,7 @@ public final class TlsReview {
         } catch (UnusableStoreException e) {
             findings.add(new Finding(NodeKeys.SETTINGS + "." + e.setting(), String.valueOf(e.getMessage()), true));
         }
-        return findings;
+        return Collections.unmodifiableList(findings);
     }
 
     /** Returns a warning if a node with TLS treats every client as an operator, or a refusal if it requires certificates without TLS. */

@@ -46,6 +46,7 @@ final class NodeRegistry {
 
     /** Returns the incarnation that owns the actor at {@code path}; null if there is none. */
     @Nullable
+    @SuppressWarnings("ReferenceEquality")
     SimulatedNodeIncarnation ownerOf(ActorPath path) {
         ActorPath top = path;
         ActorPath parent = top.parent();

@@ -83,7 +83,7 @@ class EntityStoreTest {
         cluster.snapshot();
         cluster.write(ids.subList(25, 35), Notebook.END);
         ids.subList(25, 35).clear();
-        ids.sort(Comparator.comparing(Notebook.KEY::sliceOf).thenComparing(Comparator.naturalOrder()));
+        ids.sort(Comparator.comparingInt(Notebook.KEY::sliceOf).thenComparing(Comparator.naturalOrder()));
 
         assertEquals(ids, cluster.list(7));
 

@@ -143,7 +143,7 @@ class ViewListsTest {
             // Among an entity's rows that differ only in their tags, the shorter tag is first.
             expected.sort(Comparator.comparing((ViewRow<Integer> row) -> partOf(row, 1))
                     .thenComparing(ViewRow::entityId)
-                    .thenComparing(row -> row.key().toBytes().length));
+                    .thenComparingInt(row -> row.key().toBytes().length));
         }
         if (random.nextBoolean()) {
             query = query.descending();

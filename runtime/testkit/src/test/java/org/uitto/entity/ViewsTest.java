@@ -390,7 +390,7 @@ class ViewsTest {
         int count = isOnDisk ? 1_000 : 2_500;
         List<String> ids = IntStream.range(1_000, 1_000 + count)
                 .mapToObj(i -> i + "-id")
-                .sorted(Comparator.comparing(Notebook.KEY::sliceOf))
+                .sorted(Comparator.comparingInt(Notebook.KEY::sliceOf))
                 .toList();
         start(isOnDisk, LAST);
         writeMany(ids, "word");

@@ -150,6 +150,7 @@ public final class ViewsBenchmark {
         return workloads.computeIfAbsent(type, absent -> new EntityWorkload(run.client(), cluster, type.key()));
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation is no dependency.
     private void log(String format, Object... values) {
         run.log(String.format(Locale.ROOT, format, values));
     }

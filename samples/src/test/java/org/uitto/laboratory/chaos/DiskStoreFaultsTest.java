@@ -134,7 +134,7 @@ class DiskStoreFaultsTest {
         Set<File> before = Set.copyOf(files.get());
         List<EntityGroup> groups = cluster.groups();
         EntityGroup widest =
-                Collections.max(groups, Comparator.comparing(group -> group.maxSlice() - group.minSlice()));
+                Collections.max(groups, Comparator.comparingInt(group -> group.maxSlice() - group.minSlice()));
         Function<Duration, CompletionStage<EntityGroup>> split = timeout -> EntitySplitting.of(cluster.client)
                 .split(TextEntity.KEY, (widest.minSlice() + widest.maxSlice() + 1) / 2, timeout);
         cluster.nodes.start(node);

@@ -34,7 +34,7 @@ class PodsTest {
         try {
             return Namespaces.open(List.of("a", "b", "c", "d"));
         } catch (UnsupportedFaultException e) {
-            return Assumptions.abort(e.getMessage());
+            return Assumptions.abort(String.valueOf(e.getMessage()));
         }
     }
 

@@ -3,6 +3,7 @@ package org.uitto.samples.docs;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,7 +42,7 @@ public record DocumentedCommand(String command, String output) {
                 all.add(new DocumentedCommand(last.command, last.output + line + "\n"));
             }
         }
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /** Whether {@code actual} matches the documented output. */

@@ -50,6 +50,18 @@ public final class ChunkedInput extends GuardedInput {
         return unfetched + (limit - position);
     }
 
+    /** Kryo's own check would count only the bytes in the buffer. */
+    @Override
+    public int validateArrayLength(int length, int bytesEach) {
+        return checkLength(length, bytesEach);
+    }
+
+    /** Returns the same initial capacity as for one array, because it decides the order of a hash table. */
+    @Override
+    public int clampSize(int size) {
+        return (int) Math.min(size, remaining());
+    }
+
     @Override
     protected int require(int required) {
         if (required > limit - position && required <= remaining()) {

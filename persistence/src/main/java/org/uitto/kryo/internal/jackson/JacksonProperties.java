@@ -80,7 +80,7 @@ public record JacksonProperties(Map<String, Set<String>> values, Set<String> pat
     public List<String> namesNotSharedWith(JacksonProperties other) {
         return Stream.concat(paths.stream(), other.paths.stream())
                 .filter(path -> paths.contains(path) != other.paths.contains(path))
-                .sorted(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()))
+                .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
                 .map(path -> path.substring(path.lastIndexOf('/') + 1))
                 .distinct()
                 .toList();

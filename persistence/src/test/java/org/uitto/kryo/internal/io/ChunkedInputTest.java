@@ -84,6 +84,19 @@ class ChunkedInputTest {
     }
 
     @Test
+    void theLengthChecksOfKryoCountAllRemainingBytes() {
+        Input whole = new Input(new byte[1000]);
+        ChunkedInput chunked = new ChunkedInput(new ByteArrayInputStream(new byte[1000]), 1000, 16);
+
+        for (Input input : List.of(whole, chunked)) {
+            assertEquals(1000, input.validateArrayLength(1000));
+            assertThrows(KryoException.class, () -> input.validateArrayLength(126, Long.BYTES));
+            assertEquals(900, input.clampSize(900));
+            assertEquals(1000, input.clampSize(2000));
+        }
+    }
+
+    @Test
     void directBufferAccessSeesAllRemainingBytes() {
         byte[] bytes = new byte[1000];
         new Random(1).nextBytes(bytes);

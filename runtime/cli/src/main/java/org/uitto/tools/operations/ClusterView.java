@@ -402,10 +402,10 @@ record ClusterView(
     List<ViewStatus> worstViews() {
         Comparator<ViewStatus> health = Comparator.comparing(
                         (ViewStatus status) -> status.problem().isEmpty())
-                .thenComparing(ViewStatus::builtPercent);
+                .thenComparingInt(ViewStatus::builtPercent);
         Map<ViewStatus, ViewStatus> worst = new TreeMap<>(Comparator.comparing(ViewStatus::entityType)
                 .thenComparing(ViewStatus::name)
-                .thenComparing(ViewStatus::version));
+                .thenComparingInt(ViewStatus::version));
         replicas()
                 .forEach(replica -> replica.status()
                         .views()

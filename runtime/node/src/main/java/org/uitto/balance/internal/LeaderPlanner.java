@@ -54,7 +54,7 @@ final class LeaderPlanner {
         }));
         for (GroupId group : orphans) {
             eligibleLeaders(group).stream()
-                    .min(Comparator.comparing(this::count).thenComparing(Comparator.naturalOrder()))
+                    .min(Comparator.comparingInt(this::count).thenComparing(Comparator.naturalOrder()))
                     .ifPresent(node -> assignLeader(group, node));
         }
         while (tryBalanceStep()) {

@@ -112,13 +112,13 @@ public final class Planner {
 
     private void spreadOverZones(GroupId group) {
         List<NodeId> mostLoaded = new ArrayList<>(votersOf(group));
-        mostLoaded.sort(Comparator.comparing(node -> -load(node)));
+        mostLoaded.sort(Comparator.comparingInt(node -> -load(node)));
         for (NodeId from : mostLoaded) {
             if (excess(group, votersOf(group), from) > 0) {
                 eligible(group).stream()
                         .filter(to -> !votersOf(group).contains(to) && zoneGain(group, from, to) > 0)
                         .min(Comparator.<NodeId>comparingInt(to -> -zoneGain(group, from, to))
-                                .thenComparing(this::load))
+                                .thenComparingInt(this::load))
                         .ifPresent(to -> {
                             unassign(group, from);
                             assign(group, to);
@@ -169,8 +169,8 @@ public final class Planner {
         int replicas = sizes.applyAsInt(group);
         Comparator<NodeId> order = Comparator.<NodeId, Boolean>comparing(staying::contains)
                 .thenComparing(node -> placement.hosts().contains(node))
-                .thenComparing(node -> -excess(group, votersOf(group), node))
-                .thenComparing(node -> -load(node))
+                .thenComparingInt(node -> -excess(group, votersOf(group), node))
+                .thenComparingInt(node -> -load(node))
                 .thenComparing(placement::isLedBy)
                 .thenComparing(Comparator.reverseOrder());
         while (true) {
@@ -186,8 +186,8 @@ public final class Planner {
     private void addMissingReplicas(GroupId group) {
         Comparator<NodeId> order = Comparator.<NodeId, Boolean>comparing(
                         node -> !placementOf(group).voters().contains(node))
-                .thenComparing(node -> excess(group, votersOf(group), node))
-                .thenComparing(this::load)
+                .thenComparingInt(node -> excess(group, votersOf(group), node))
+                .thenComparingInt(this::load)
                 .thenComparing(Comparator.naturalOrder());
         List<NodeId> others = new ArrayList<>(eligible(group));
         others.removeAll(votersOf(group));
@@ -215,7 +215,7 @@ public final class Planner {
     /** Moves one replica to a node that has at least two fewer, and returns whether that was possible. */
     private boolean tryBalanceStep(List<GroupId> movable) {
         List<NodeId> leastLoaded = new ArrayList<>(staying);
-        leastLoaded.sort(Comparator.comparing(this::load).thenComparing(Comparator.naturalOrder()));
+        leastLoaded.sort(Comparator.comparingInt(this::load).thenComparing(Comparator.naturalOrder()));
         List<NodeId> mostLoaded = new ArrayList<>(staying);
         mostLoaded.sort(
                 Comparator.<NodeId, Integer>comparing(node -> -load(node)).thenComparing(Comparator.naturalOrder()));

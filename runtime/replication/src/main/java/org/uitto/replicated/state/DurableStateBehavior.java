@@ -56,6 +56,7 @@ public abstract class DurableStateBehavior<Command, State> extends PersistentBeh
 
     /** Returns the {@link #snapshotAdapter()} as an event adapter. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public final EventAdapter<State, ?> eventAdapter() {
         SnapshotAdapter<State> adapter = snapshotAdapter();
         return adapter == super.snapshotAdapter() ? super.eventAdapter() : new StateAdapter<>(adapter);

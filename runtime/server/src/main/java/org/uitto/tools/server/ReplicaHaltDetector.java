@@ -63,7 +63,7 @@ public final class ReplicaHaltDetector {
                         .thenApply(all -> all.groups().stream()
                                 .filter(replica ->
                                         groups.contains(replica.group().group().value()))
-                                .max(Comparator.comparing(replica -> severityOf(replica.group())))
+                                .max(Comparator.comparingInt(replica -> severityOf(replica.group())))
                                 .orElseThrow()),
                 listening.thenCompose(listens -> retryUntilReply(system, probe)));
     }

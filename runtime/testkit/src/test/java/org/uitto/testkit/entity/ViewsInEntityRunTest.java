@@ -25,8 +25,11 @@ class ViewsInEntityRunTest {
     private static final EntityTypeKey<Push> KEY = EntityTypeKey.create(Push.class, "Stack");
 
     /** Changes the state that it gets. */
-    private static final View<Items, Done> TOP =
-            View.of(KEY, "top", 1, (id, items) -> List.of(View.row(Key.of(items.all.remove(items.all.size() - 1)))));
+    private static final View<Items, Done> TOP = View.of(
+            KEY,
+            "top",
+            1,
+            (id, items) -> List.of(View.row(Key.of(items.all.remove(/* index */ items.all.size() - 1)))));
 
     private static final View<Items, Integer> SIZE =
             View.of(KEY, "size", 1, (id, items) -> List.of(View.row(Key.of(id), items.all.size())));

@@ -37,6 +37,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -259,7 +260,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<Request> {
                 requests.add(withFragmentFlag(parseOne(method, json.toString()), json));
             }
         }
-        return requests;
+        return Collections.unmodifiableList(requests);
     }
 
     /** Adds the field that the parser has skipped, because the generated class lacks it. */

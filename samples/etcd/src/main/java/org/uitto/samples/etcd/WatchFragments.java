@@ -6,6 +6,7 @@ import com.ibm.etcd.api.Event;
 import com.ibm.etcd.api.WatchCreateRequest;
 import com.ibm.etcd.api.WatchResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Splits large watch responses for clients that ask for it, so that each message stays within their size limit. */
@@ -51,6 +52,6 @@ final class WatchFragments {
             bytes += eventBytes;
         }
         fragments.add(fragment.setFragment(false).build());
-        return fragments;
+        return Collections.unmodifiableList(fragments);
     }
 }

@@ -38,7 +38,7 @@ class FaultToolsTest {
         try {
             preparation.make();
         } catch (UnsupportedFaultException e) {
-            Assumptions.abort(e.getMessage());
+            Assumptions.abort(String.valueOf(e.getMessage()));
         }
     }
 

@@ -267,6 +267,7 @@ final class EntityInvoker<Command> {
         }
 
         /** @param stashable what a stash would keep in place of {@code received} */
+        @SuppressWarnings("ReferenceEquality")
         private Decision<EntityEvent, EntityTable> handle(
                 Object received, Object stashable, ActivationHandler.Source source) {
             KeyedCall call = received instanceof KeyedCall keyed ? keyed : null;

@@ -76,9 +76,9 @@ public final class EntityTypeRouter {
     /**
      * Creates the router; the layout is queried on first use.
      *
+     * @param routingIds returns the entity whose group must get a command; null if its sender chooses the group
      * @throws org.uitto.InvalidSettings if neither members nor contact points are configured
      */
-    /** @param routingIds returns the entity whose group must get a command; null if its sender chooses the group */
     public EntityTypeRouter(EntityNode node, EntityTypeKey<?> key, Function<Object, @Nullable String> routingIds) {
         this.routingIds = routingIds;
         this.node = node;

@@ -91,6 +91,7 @@ public final class EntityMap<V> {
     }
 
     /** Returns a map with only the slices of {@code range}, which it shares with this one. */
+    @SuppressWarnings("ReferenceEquality")
     public EntityMap<V> only(SliceRange range) {
         EntityMap<V> part = empty(empty);
         for (int slice = range.firstSlice(); slice < range.endSlice(); slice++) {
@@ -100,6 +101,7 @@ public final class EntityMap<V> {
     }
 
     /** Returns whether {@code other} has the same ids, with values that are identical or {@code equivalent}. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isEquivalent(EntityMap<V> other, BiPredicate<V, V> equivalent) {
         if (size != other.size) {
             return false;
@@ -112,6 +114,7 @@ public final class EntityMap<V> {
         return true;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isEquivalentIn(int slice, EntityMap<V> other, BiPredicate<V, V> equivalent) {
         if (slice(slice).size() != other.slice(slice).size()) {
             return false;

@@ -154,6 +154,7 @@ public class EntityRecord {
     }
 
     /** Returns whether {@code other} is known to be the same, without deserializing either. */
+    @SuppressWarnings("ReferenceEquality")
     public final boolean isSameAs(@Nullable EntityRecord other) {
         if (this == other) {
             return true;

@@ -92,6 +92,7 @@ record HeapRecords(
                 && records.isEquivalent(other.records, (own, theirs) -> isSame(own, theirs, codec));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static boolean isSame(EntityRecord one, EntityRecord other, @Nullable KryoCodec codec) {
         if (one instanceof FailedEntityRecord || other instanceof FailedEntityRecord) {
             return one == other; // Its state is unknown.

@@ -206,7 +206,7 @@ public final class IdTrie<V> implements PersistentEntityIdMap<V> {
     }
 
     /** Skips the nodes that are also below {@code other}, which is at the same position in another trie. */
-    @SuppressWarnings("unchecked") // Only values of type V are inserted.
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Only values of type V are inserted.
     private void visit(Object @Nullable [] node, Object @Nullable [] other, BiConsumer<String, V> visitor) {
         if (node == null || node == other) {
             return;

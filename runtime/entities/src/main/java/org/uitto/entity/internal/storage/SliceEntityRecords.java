@@ -8,6 +8,7 @@ import static org.uitto.entity.internal.storage.IdTrie.hash;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -170,7 +171,7 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
         all.addAll(unpacked.sortedEntries());
         visit(root, null, (leaf, at) -> all.add(Map.entry(PassivatedEntityPacker.id(leaf, at), recordAt(leaf, at))));
         all.sort(Map.Entry.comparingByKey());
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     @Override
@@ -181,6 +182,7 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
     }
 
     /** Visits the leaf and offset of each packed entity, except in the nodes that are also below {@code other}. */
+    @SuppressWarnings("ReferenceEquality")
     private static void visit(@Nullable Object node, @Nullable Object other, ObjIntConsumer<byte[]> visitor) {
         if (node == other) {
             return;

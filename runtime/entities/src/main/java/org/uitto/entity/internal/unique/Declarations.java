@@ -43,6 +43,7 @@ final class Declarations {
         return !all.isEmpty() && context.storage() != null;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     List<Constraint> storedIn(EntityTable table) {
         byte[] current = table.rows().get(UniqueRows.CONSTRAINTS);
         if (current != row) {

@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,7 @@ final class IndexUpdate {
             }
         }
         put(row, value.position() == 0 ? null : value.toBytes());
-        return shared;
+        return Collections.unmodifiableList(shared);
     }
 
     private void free(int number, IndexedKey key, byte[] id) {

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.view;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +120,7 @@ public final class QueryPart {
                 parts.add(new Parsed(offset, value == null ? null : Kind.of(value)));
                 offset = end;
             }
-            return parts;
+            return Collections.unmodifiableList(parts);
         } catch (RuntimeException e) {
             return List.of(); // The upper bound of startingWith, or a forged cursor.
         }

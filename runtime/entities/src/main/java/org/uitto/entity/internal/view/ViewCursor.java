@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -93,8 +94,8 @@ public record ViewCursor(ViewRange range, byte[] position, List<Integer> done, L
         boolean[] isDue = new boolean[tieSize];
         for (int i = tieSize - 1; i >= 0; i--) {
             Integer hash = hashOf(range, rows.get(i));
-            isDue[i] = unmatchedDue.remove(hash);
-            if (!isDue[i] && !unmatchedDone.remove(hash)) {
+            isDue[i] = unmatchedDue.remove(/* element */ hash);
+            if (!isDue[i] && !unmatchedDone.remove(/* element */ hash)) {
                 unknown.add(i);
             }
         }
@@ -105,7 +106,7 @@ public record ViewCursor(ViewRange range, byte[] position, List<Integer> done, L
                 selected.add(rows.get(i));
             }
         }
-        return selected;
+        return Collections.unmodifiableList(selected);
     }
 
     /** Returns the text of this cursor, for one version of a view. */

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,7 +106,7 @@ final class CommandEvents {
         if (ofNoEntity.position() > 0) {
             all.put(NO_ENTITY, ofNoEntity.toBytes());
         }
-        return all;
+        return Collections.unmodifiableMap(all);
     }
 
     private void copy(Item item, Output output) {

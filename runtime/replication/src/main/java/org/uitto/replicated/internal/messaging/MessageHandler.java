@@ -210,6 +210,7 @@ final class MessageHandler {
      *
      * @param trace that of {@code next}. If a traced message needs one, {@code next} is repeated with it
      */
+    @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
     GroupMessages.@Nullable Received take(MessageTable table, InboxDispatcher.Next next, Handling trace) {
         OptionalLong due = dispatcher.due(table, next);
         if (due.isEmpty()) {

@@ -173,6 +173,7 @@ public final class CommandFlowGraphStage<In, Command, Reply> extends GraphStage<
             return (int) (ticket % inFlight);
         }
 
+        @SuppressWarnings("ReferenceEquality") // A directive is a single instance.
         private boolean shouldStop(Throwable failure) {
             return decider.apply(failure) == Supervision.stop();
         }

@@ -95,6 +95,7 @@ final class RunningTimers<Command, State> implements ReplicaTimers<Command, Stat
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void update(State state) {
         if (state == lastState) {
             return;

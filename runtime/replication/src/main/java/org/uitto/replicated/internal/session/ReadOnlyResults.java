@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.session;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -60,7 +61,7 @@ public final class ReadOnlyResults {
             outdated.addAll(unlogged.get(entityId));
         }
         outdated.removeIf(result -> result.origin.number() >= endNumber);
-        return outdated;
+        return Collections.unmodifiableList(outdated);
     }
 
     /** Like {@link #outdatedBy}, for the entities of a transaction. */

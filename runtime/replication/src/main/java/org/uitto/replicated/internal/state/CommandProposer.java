@@ -260,7 +260,7 @@ final class CommandProposer<Command, Event, State> {
         return prerequisite != null;
     }
 
-    @SuppressWarnings("unchecked") // The outermost state machine takes any object.
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // The outermost state machine takes any object.
     private Command traced(Command command, Handling trace) {
         return trace == Handling.NONE ? command : (Command) new Traced(command, trace);
     }

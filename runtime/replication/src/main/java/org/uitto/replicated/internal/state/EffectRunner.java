@@ -250,6 +250,7 @@ final class EffectRunner<Event, State> {
     }
 
     /** Sends a command's result, and ends its trace. */
+    @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
     void respond(CommandOrigin origin, CommandResult result) {
         replies.add(origin.proxy(), result);
         if (origin.handling() != Handling.NONE) {

@@ -355,7 +355,7 @@ public final class LeaderTermState<Command, Event, State> {
         List<LeaderSession> taken = new ArrayList<>(blockedSessions);
         blockedSessions.clear();
         Collections.rotate(taken, -1);
-        return taken;
+        return Collections.unmodifiableList(taken);
     }
 
     /** Announces the next batch of commands. */

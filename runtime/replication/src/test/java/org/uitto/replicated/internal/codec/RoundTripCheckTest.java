@@ -239,7 +239,7 @@ final class RoundTripCheckTest {
 
         StoredHash(Object key) {
             this.key = key;
-            this.hash = Objects.hash(key);
+            this.hash = Objects.hashCode(key);
         }
 
         @Override
@@ -290,7 +290,7 @@ final class RoundTripCheckTest {
                 arguments(new LostSentinel(2), "LostSentinel.twice", "Remove transient"),
                 arguments(new RoundTripCheckTest().new Inner(), "Inner is an inner", "static nested class"),
                 arguments(lambda, "content of", "use a named class"),
-                arguments(new TreeSet<>(Comparator.comparing(String::length)), "content of", "use a named class"),
+                arguments(new TreeSet<>(Comparator.comparingInt(String::length)), "content of", "use a named class"),
                 arguments(
                         after(new OwnedList(), list -> list.owner = "a"),
                         "OwnedList.owner, a becomes null",

@@ -226,6 +226,7 @@ public final class RaftRun {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
     private Report execute(int operations) {
         world.trace().keepLast(200);
         readsOnNodes = operations == 0

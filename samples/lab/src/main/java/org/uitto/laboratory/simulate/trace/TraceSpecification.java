@@ -132,6 +132,7 @@ final class TraceSpecification {
         server.receive(message, entriesInFlight.getOrDefault(message, List.of()));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void checkLogs() {
         List<TraceServer> all = new ArrayList<>(servers.values());
         for (TraceServer one : all) {

@@ -12,6 +12,7 @@ import org.uitto.samples.redis.types.RedisList;
 final class ListPopCommands {
     private ListPopCommands() {}
 
+    @SuppressWarnings("ReferenceEquality") // The constant replies are single instances.
     static void addTo(CommandTable all) {
         for (boolean isFromEnd : new boolean[] {false, true}) {
             String name = isFromEnd ? "rpop" : "lpop";
@@ -104,6 +105,7 @@ final class ListPopCommands {
         return Reply.of(popped.get(0));
     }
 
+    @SuppressWarnings("ReferenceEquality") // The constant replies are single instances.
     private static Reply moveOrWait(CommandInvocation call, boolean isFromEnd, boolean isToEnd) {
         long timeout = Timeout.seconds(call.arg(call.count() - 1));
         Reply reply = move(call, isFromEnd, isToEnd);

@@ -14,6 +14,7 @@ import org.uitto.samples.redis.types.RedisSortedSet.Scored;
 final class SortedSetPopCommands {
     private SortedSetPopCommands() {}
 
+    @SuppressWarnings("ReferenceEquality") // The constant replies are single instances.
     static void addTo(CommandTable all) {
         for (boolean isMax : new boolean[] {false, true}) {
             String name = "zpop" + (isMax ? "max" : "min");

@@ -26,6 +26,7 @@ public final class ReplyWriter {
         this.buffer = new byte[capacity];
     }
 
+    @SuppressWarnings("ReferenceEquality") // The constant replies are single instances.
     public static Bytes write(Reply reply, boolean isResp3) {
         if (reply == Reply.OK) {
             return OK;

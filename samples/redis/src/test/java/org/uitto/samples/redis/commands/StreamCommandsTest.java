@@ -103,7 +103,7 @@ class StreamCommandsTest {
             ids.add(i);
         }
         while (!ids.isEmpty()) {
-            Integer deleted = ids.remove(random.nextInt(ids.size()));
+            Integer deleted = ids.remove(/* index */ random.nextInt(ids.size()));
             assertEquals("1", redis.show("XDEL", "s", deleted + "-0"));
             int start = random.nextInt(220);
             int end = random.nextInt(220);

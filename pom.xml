@@ -148,6 +148,14 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- The Redis server, gRPC and the clients bring modules of Netty, which must all have the same version. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>com.esotericsoftware</groupId>
         <artifactId>kryo</artifactId>
         <version>${kryo.version}</version>

@@ -358,6 +358,8 @@
                   <Implementation-Title>${project.name}</Implementation-Title>
                   <Implementation-Version>${project.version}</Implementation-Version>
                   <Multi-Release>true</Multi-Release>
+                  <!-- For RocksDB and DuckDB, on JDK 24 and later. -->
+                  <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                 </manifestEntries>
               </transformer>
             </transformers>

@@ -1,6 +1,7 @@
 package org.uitto.tls;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import org.uitto.tls.FailureReportingEngine.NotTlsException;
 import org.uitto.tls.internal.CertificateRejectedException;
@@ -10,8 +11,9 @@ import org.uitto.tls.internal.Expiry;
 final class HandshakeFailure {
     private static final String ALERT = "Received fatal alert: ";
 
-    /** How the JDK reports the two bytes of an alert that the peer sent before it had the keys of the handshake. */
-    private static final String UNENCRYPTED_ALERT = "AEAD cipher fragment (2)";
+    /** How JDK 17 and JDK 25 report an alert that the peer sent before it had the keys of the handshake. */
+    private static final List<String> UNENCRYPTED_ALERT =
+            List.of("AEAD cipher fragment (2)", "Unexpected plaintext alert");
 
     private HandshakeFailure() {}
 
@@ -46,7 +48,12 @@ final class HandshakeFailure {
 
     /** Returns whether the peer has ended the handshake early, as it does when one of the two processes stops. */
     static boolean isCancellation(Exception reason) {
-        return String.valueOf(reason.getMessage()).contains(UNENCRYPTED_ALERT);
+        for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
+            if (UNENCRYPTED_ALERT.stream().anyMatch(String.valueOf(cause.getMessage())::contains)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static String diagnoseOwnCertificate(KeyFiles own) {

@@ -7,6 +7,9 @@ import org.uitto.laboratory.cluster.LocalCluster;
 
 /** Command lines for short-lived processes, with the start-up options and class data archive of this module's pom.xml. */
 public final class TestJvm {
+    /** Keeps the warning of JDK 25 about Pekko out of a process's output. Unlike the JVM option, JDK 17 accepts it. */
+    public static final String ALLOW_UNSAFE = "-Dsun.misc.unsafe.memory.access=allow";
+
     private TestJvm() {}
 
     /** Returns a modifiable command line that starts a JVM with this test's classes, and then has {@code arguments}. */
@@ -16,7 +19,7 @@ public final class TestJvm {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(options.strip().split(" +")));
-        command.addAll(List.of("-cp", archived.isEmpty() ? LocalCluster.OWN_CLASS_PATH : archived));
+        command.addAll(List.of(ALLOW_UNSAFE, "-cp", archived.isEmpty() ? LocalCluster.OWN_CLASS_PATH : archived));
         command.addAll(List.of(arguments));
         return command;
     }

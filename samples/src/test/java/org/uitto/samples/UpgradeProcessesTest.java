@@ -54,6 +54,7 @@ class UpgradeProcessesTest {
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                TestJvm.ALLOW_UNSAFE,
                 "-jar",
                 released));
         line.addAll(List.of(command));

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.samples.TestJvm;
 
 /** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its nodes run. */
 @Timeout(300)
@@ -237,12 +238,9 @@ class GettingStartedTest {
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
+                TestJvm.ALLOW_UNSAFE,
                 "-cp",
                 classPath));
-        if (Runtime.version().feature() >= 23) {
-            command.add("--sun-misc-unsafe-memory-access=allow"); // Otherwise a JVM warning about Pekko appears in the
-            // compared output.
-        }
         command.addAll(List.of(main));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())

@@ -6,7 +6,7 @@
 
   <groupId>org.uitto</groupId>
   <artifactId>uitto</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
 
   <name>Uitto</name>
@@ -47,8 +47,7 @@
   </modules>
 
   <properties>
-    <!-- Applications of the earlier releases run on JDK 17, and must keep working. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
@@ -66,7 +65,7 @@
     <!-- The line of Pekko's Jackson module, whose Scala support refuses any other. -->
     <jackson.version>2.21.10</jackson.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <pekko-http.version>1.3.0</pekko-http.version>
+    <pekko-http.version>1.4.2</pekko-http.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <pekko-projection.version>1.0.0</pekko-projection.version>
     <micrometer.version>1.18.1</micrometer.version>
@@ -83,8 +82,7 @@
     <luaj.version>3.0.1</luaj.version>
     <redisson.version>4.9.0</redisson.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <!-- The line that gRPC uses. With 4, the etcd server does not answer some requests. -->
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <guava.version>33.8.0-jre</guava.version>
     <vavr.version>1.1.0</vavr.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -152,6 +150,14 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- gRPC brings an older protobuf-java, which protobuf-java-util refuses. -->
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-bom</artifactId>
+        <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -358,7 +364,7 @@
                   <Implementation-Title>${project.name}</Implementation-Title>
                   <Implementation-Version>${project.version}</Implementation-Version>
                   <Multi-Release>true</Multi-Release>
-                  <!-- For RocksDB and DuckDB, on JDK 24 and later. -->
+                  <!-- For RocksDB and DuckDB. -->
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                 </manifestEntries>
               </transformer>
@@ -400,8 +406,8 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Uitto needs JDK 17 or newer.</message>
+                  <version>[25,)</version>
+                  <message>Uitto needs JDK 25 or newer.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.10,)</version>
@@ -598,10 +604,6 @@
                 </goals>
                 <configuration>
                   <rules>
-                    <requireJavaVersion>
-                      <version>[25,)</version>
-                      <message>Static analysis needs JDK 25 or newer. Set JAVA_HOME to it, or omit -Plint.</message>
-                    </requireJavaVersion>
                     <bannedDependencies>
                       <searchTransitive>true</searchTransitive>
                       <excludes>

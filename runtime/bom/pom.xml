@@ -7,7 +7,7 @@
   <!-- It has no parent, whose versions of JUnit, Jackson and other libraries would reach the application. BomTest checks the list. -->
   <groupId>org.uitto</groupId>
   <artifactId>uitto-bom</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
 
   <name>Uitto BOM</name>

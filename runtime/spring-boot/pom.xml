@@ -7,23 +7,22 @@
   <parent>
     <groupId>org.uitto</groupId>
     <artifactId>uitto</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>uitto-spring-boot-starter</artifactId>
   <name>Uitto Spring Boot starter</name>
-  <description>Runs a node or a client of Uitto in an application of Spring Boot 3.5 or 4.2.</description>
+  <description>Runs a node or a client of Uitto in an application of Spring Boot 4.</description>
 
   <properties>
     <module.name>org.uitto.spring</module.name>
-    <!-- The older of the supported lines, with the versions that it manages. samples/spring-boot tests the newer one. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring.version>6.2.19</spring.version>
-    <logback.version>1.5.34</logback.version>
-    <jackson.version>2.21.4</jackson.version>
-    <micrometer.version>1.15.12</micrometer.version>
-    <opentelemetry.version>1.49.0</opentelemetry.version>
+    <!-- With the versions that Spring Boot manages. -->
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring.version>7.1.1</spring.version>
+    <logback.version>1.6.8</logback.version>
+    <jackson.version>2.21.9</jackson.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
   </properties>
 
   <dependencies>
@@ -41,7 +40,7 @@
     <!-- Used only if the application has them. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
       <version>${spring-boot.version}</version>
       <optional>true</optional>
     </dependency>
@@ -66,13 +65,6 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <!-- Spring's classes have its annotations, and the compiler warns without them. -->
-      <groupId>com.google.code.findbugs</groupId>
-      <artifactId>jsr305</artifactId>
-      <version>3.0.2</version>
       <scope>provided</scope>
     </dependency>
 

@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.uitto</groupId>
     <artifactId>uitto</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -53,7 +53,6 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
-      <version>${protobuf.version}</version>
     </dependency>
     <!-- The JRE variant: gRPC would bring the one for Android. -->
     <dependency>

@@ -14,11 +14,12 @@
 
   <groupId>org.uitto</groupId>
   <artifactId>uitto-spring-boot-sample</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <name>Uitto Spring Boot sample</name>
   <description>A ticket service.</description>
 
   <properties>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The number of processors that the tests see; -1 for the machine's. -->
@@ -38,7 +39,7 @@
       <dependency>
         <groupId>org.uitto</groupId>
         <artifactId>uitto-bom</artifactId>
-        <version>0.8.0</version>
+        <version>0.9.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

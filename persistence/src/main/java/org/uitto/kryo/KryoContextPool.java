@@ -49,8 +49,7 @@ final class KryoContextPool {
         }
     }
 
-    @SuppressWarnings("deprecation") // Thread.threadId() is not in Java 17.
     private int homeSlot() {
-        return ((int) Thread.currentThread().getId() * 0x9e3779b9) >>> 16;
+        return ((int) Thread.currentThread().threadId() * 0x9e3779b9) >>> 16;
     }
 }

@@ -86,12 +86,12 @@ final class ThreadLoad {
 
         /** Returns -1 if the JVM does not measure it. */
         static long cpuNanos(Thread thread) {
-            return THREADS.isThreadCpuTimeSupported() ? THREADS.getThreadCpuTime(thread.getId()) : -1;
+            return THREADS.isThreadCpuTimeSupported() ? THREADS.getThreadCpuTime(thread.threadId()) : -1;
         }
 
         /** A thread that waits for a socket or a file is runnable to the JVM, but in native code. */
         static boolean isBlocked(Thread thread) {
-            ThreadInfo info = THREADS.getThreadInfo(thread.getId());
+            ThreadInfo info = THREADS.getThreadInfo(thread.threadId());
             return info != null && (info.isInNative() || info.getThreadState() != Thread.State.RUNNABLE);
         }
     }

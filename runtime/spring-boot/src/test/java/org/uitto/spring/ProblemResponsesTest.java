@@ -77,7 +77,7 @@ class ProblemResponsesTest {
                             : Map.of("retrySafe", false),
                     problem.getProperties());
             assertFalse(problem.toString().contains("no effect"), "An earlier call of the request may have had one");
-            assertFalse(response.getHeaders().containsKey("Retry-After"));
+            assertFalse(response.getHeaders().containsHeader("Retry-After"));
             assertFalse(problem.toString().contains(SECRET));
         }
     }

@@ -158,7 +158,7 @@ public final class BackupBenchmark {
                         "%d entities: an increment takes %d ms, has %d KiB and allocates %d KiB.%n",
                         size,
                         millis,
-                        points.get(points.size() - 1).bytes() >> 10,
+                        points.getLast().bytes() >> 10,
                         (allocated / INCREMENTS) >> 10);
             }
         } finally {
@@ -187,7 +187,7 @@ public final class BackupBenchmark {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().equals("uitto-backups"))
                 .mapToLong(thread -> ((com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean())
-                        .getThreadAllocatedBytes(thread.getId()))
+                        .getThreadAllocatedBytes(thread.threadId()))
                 .sum();
     }
 }
